@@ -115,7 +115,7 @@ def tell(watch: Held, why: Mapping[str, str] | None = None) -> None:
     figures = f"{show(min(every))} / {show(statistics.median(every))} / {show(max(every))}"
     print(
         f"{len(every)} writes of {len(watch.held)} kinds held the lock {figures}; "
-        f"{1 - over / len(every):.1%} under {show(TARGET)}, {sum(one > IMPORT_TARGET for one in every)} over "
+        f"{1 - over / len(every):.1%} under {show(TARGET)}, {sum(duration > IMPORT_TARGET for duration in every)} over "
         f"{show(IMPORT_TARGET)}.\n"
     )
     worst = sorted(watch.held.items(), key=lambda kind: max(kind[1]), reverse=True)[:TOP]

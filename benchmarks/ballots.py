@@ -121,7 +121,7 @@ def load(address: str, requests: list[Request], course: Course, seconds: float) 
 
 def voters(served: Served) -> list[Request]:
     """Each client's own voter, signed in, with a ballot to cast again and again."""
-    made: list[Request] = []
+    requests: list[Request] = []
     with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
         for login in LOGINS:
             client.cookies.clear()
@@ -130,8 +130,8 @@ def voters(served: Served) -> list[Request]:
             fields = [("csrf_token", str(form.values["csrf_token"]))]
             fields += [("choices", code) for code in form.choices["choices"][:3]]
             cookie = "; ".join(f"{name}={value}" for name, value in client.cookies.items())
-            made.append((f"/rounds/{ballot.ROUND}/ballot", urlencode(fields), {**FORM, "Cookie": cookie}))
-    return made
+            requests.append((f"/rounds/{ballot.ROUND}/ballot", urlencode(fields), {**FORM, "Cookie": cookie}))
+    return requests
 
 
 @contextmanager

@@ -87,30 +87,34 @@ class Copier:
                 self._table(table, one, entries)
         self._log(one, {**one.words, **self._roots(one)})
 
-    def _table(self, table: sa.Table, one: Copy, entries: int) -> None:
-        spoken, anew = self._touched(table, one), _anew(table, one)
-        values = [_value(column, one, entries, spoken, anew) for column in table.columns]
+    def _table(self, table: sa.Table, spec: Copy, entries: int) -> None:
+        text_columns, unique_columns = self._touched(table, spec), _anew(table, spec)
+        values = [_value(column, spec, entries, text_columns, unique_columns) for column in table.columns]
         names = ", ".join(f'"{column.name}"' for column in table.columns)
         put = "INSERT OR IGNORE" if table.name == "due_work" else "INSERT"
         self.connection.execute(
             f'{put} INTO main."{table.name}" ({names}) SELECT {", ".join(values)} '
-            f'FROM {one.source}."{table.name}" WHERE {_which(table, one)}'
+            f'FROM {spec.source}."{table.name}" WHERE {_which(table, spec)}'
         )
 
-    def _touched(self, table: sa.Table, one: Copy) -> set[str]:
+    def _touched(self, table: sa.Table, spec: Copy) -> set[str]:
         """The columns in which any of the words stands."""
-        key = (f"{one.source}.{table.name}", tuple(one.words))
+        key = (f"{spec.source}.{table.name}", tuple(spec.words))
         if key not in self._spoken:
             texts = [column.name for column in table.columns if _is_text(column)]
-            said = [" OR ".join(f"instr(\"{name}\", '{word}')" for word in one.words) for name in texts]
-            asked = ", ".join(["count(*)", *(f"MAX({each})" for each in said)])
-            _, *found = self.connection.execute(f'SELECT {asked} FROM {one.source}."{table.name}"').fetchone()
+            conditions = [
+                " OR ".join(f"instr(\"{name}\", '{word}')" for word in spec.words) for name in texts
+            ]
+            asked = ", ".join(["count(*)", *(f"MAX({each})" for each in conditions)])
+            _, *found = self.connection.execute(
+                f'SELECT {asked} FROM {spec.source}."{table.name}"'
+            ).fetchone()
             self._spoken[key] = {name for name, there in zip(texts, found, strict=True) if there}
         return self._spoken[key]
 
     # -- what was figured from ids and codes ---------------------------------------------------------------
 
-    def _roots(self, one: Copy) -> dict[str, str]:
+    def _roots(self, spec: Copy) -> dict[str, str]:
         """Roots over roll marks and voting codes, figured again: as they were and as they are, in hex."""
         rounds = "SELECT id, mark_root FROM round WHERE mark_root IS NOT NULL AND id > ?"
         marks = (
@@ -121,7 +125,7 @@ class Copier:
             "SELECT mac FROM voting_code WHERE run_id = ?",
         )
         found = {}
-        for key, old in self.connection.execute(rounds, (one.more,)).fetchall():
+        for key, old in self.connection.execute(rounds, (spec.more,)).fetchall():
             salted = sorted(
                 hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": code})).digest()
                 for salt, channel, code in self.connection.execute(marks, (key,))
@@ -129,7 +133,7 @@ class Copier:
             new = merkle.root_of(merkle.leaf_hash(mark) for mark in salted)
             self.connection.execute("UPDATE round SET mark_root = ? WHERE id = ?", (new, key))
             found[old.hex()] = new.hex()
-        for key, old in self.connection.execute(runs, (one.more,)).fetchall():
+        for key, old in self.connection.execute(runs, (spec.more,)).fetchall():
             new = root_of([mac for (mac,) in self.connection.execute(codes, (key,))])
             self.connection.execute("UPDATE code_run SET root = ? WHERE id = ?", (new, key))
             found[old.hex()] = new.hex()
@@ -137,31 +141,31 @@ class Copier:
 
     # -- the log -------------------------------------------------------------------------------------------
 
-    def _log(self, one: Copy, words: Mapping[str, str]) -> None:
+    def _log(self, spec: Copy, replacements: Mapping[str, str]) -> None:
         """The source's entries after the founding, said of the copy; the tree grows by each."""
-        first = _founding(self.connection, one.source)
+        first = _founding(self.connection, spec.source)
         moved = self.size - first
         parts: dict[int, list[Part]] = {}
         for index, *part in self.connection.execute(
-            f'SELECT "index", name, media, salt, body FROM {one.source}.content_part WHERE "index" >= ?',
+            f'SELECT "index", name, media, salt, body FROM {spec.source}.content_part WHERE "index" >= ?',
             (first,),
         ):
             parts.setdefault(index, []).append(Part(*part))
         table = Base.metadata.tables["log_entry"]
         columns = [column.name for column in table.columns]
-        place = _value(table.c.place_id, one, 0, set(), set())
-        subject = _value(table.c.subject_id, one, 0, set(), set())
+        place = _value(table.c.place_id, spec, 0, set(), set())
+        subject = _value(table.c.subject_id, spec, 0, set(), set())
         chosen = ", ".join(
             {"place_id": place, "subject_id": subject}.get(name, f'"{name}"') for name in columns
         )
         entries, contents, nodes = [], [], []
         for row in self.connection.execute(
-            f'SELECT {chosen} FROM {one.source}.log_entry WHERE "index" >= ? ORDER BY "index"', (first,)
+            f'SELECT {chosen} FROM {spec.source}.log_entry WHERE "index" >= ? ORDER BY "index"', (first,)
         ).fetchall():
             entry = dict(zip(columns, row, strict=True))
-            said = _said(entry, parts.get(entry["index"], []), words, moved)
+            copied_parts = _said(entry, parts.get(entry["index"], []), replacements, moved)
             entries.append(tuple(entry.values()))
-            contents += [(1, entry["index"], *part) for part in said]
+            contents += [(1, entry["index"], *part) for part in copied_parts]
             for level, index, digest in merkle.appended(entry["index"], entry["leaf"], self._last):
                 self._edge[level] = digest
                 nodes.append((1, level, index, digest))
@@ -189,35 +193,37 @@ class Part(NamedTuple):
     body: bytes | None
 
 
-def _said(entry: dict[str, Any], parts: list[Part], words: Mapping[str, str], moved: int) -> list[Part]:
+def _said(
+    entry: dict[str, Any], parts: list[Part], replacements: Mapping[str, str], moved: int
+) -> list[Part]:
     """Make an entry's row that of its copy, hashes included; its parts."""
     for name in ("issued_at", "path", "subject_code", "sentence_facts"):
-        entry[name] = entry[name] and _reworded(entry[name], words)
+        entry[name] = entry[name] and _reworded(entry[name], replacements)
     entry["index"] += moved
     if entry["supersedes"] is not None:
         entry["supersedes"] += moved
     listed = {part["name"]: part for part in json.loads(entry["manifest"])["parts"]}
-    said = []
+    copied_parts = []
     for part in parts:
         body = part.body
         if part.name == "text" and body is not None:
             body = format_message(entry["sentence"], json.loads(entry["sentence_facts"]), "zh").encode()
         elif body is not None and part.media != "application/pdf":
-            body = _reworded(body.decode(), words).encode()
+            body = _reworded(body.decode(), replacements).encode()
         if body is not None and part.salt is not None:
             listed[part.name] |= {"hash": part_hash(part.salt, body).hex(), "size": len(body)}
-        said.append(part._replace(body=body))
+        copied_parts.append(part._replace(body=body))
     entry["manifest"] = canonical.dump({"parts": list(listed.values()), "v": 1})
     entry["content"] = hashlib.sha256(entry["manifest"]).digest()
-    told = json.loads(_reworded(entry["entry"].decode(), words))
-    told |= {"content": f"sha256:{entry['content'].hex()}", "supersedes": entry["supersedes"]}
-    entry["entry"] = canonical.dump_entry(told)
+    fields = json.loads(_reworded(entry["entry"].decode(), replacements))
+    fields |= {"content": f"sha256:{entry['content'].hex()}", "supersedes": entry["supersedes"]}
+    entry["entry"] = canonical.dump_entry(fields)
     entry["leaf"] = merkle.leaf_hash(entry["entry"])
-    return said
+    return copied_parts
 
 
-def _reworded(text: str, words: Mapping[str, str]) -> str:
-    for old, new in words.items():
+def _reworded(text: str, replacements: Mapping[str, str]) -> str:
+    for old, new in replacements.items():
         text = text.replace(old, new)
     return text
 
@@ -241,65 +247,69 @@ def leads_to(column: sa.Column[Any]) -> str:
 # -- columns -----------------------------------------------------------------------------------------------
 
 
-def _value(column: sa.Column[Any], one: Copy, entries: int, spoken: set[str], anew: set[str]) -> str:
+def _value(
+    column: sa.Column[Any], spec: Copy, entries: int, text_columns: set[str], unique_columns: set[str]
+) -> str:
     """What stands in a column of the copy, as SQL."""
     name, to = f'"{column.name}"', leads_to(column)
     if to == "log_entry":
         return f"{name} + {entries}"
-    if to in ONCE or (to in STANDING and one.years):
+    if to in ONCE or (to in STANDING and spec.years):
         return name
     if to in STAYING:
         stays = f"SELECT id FROM temp.stays WHERE of = '{to}'"
-        return f"CASE WHEN {name} IN ({stays}) THEN {name} ELSE {name} + {one.more} END"
+        return f"CASE WHEN {name} IN ({stays}) THEN {name} ELSE {name} + {spec.more} END"
     if to:
-        return f"{name} + {one.more}"
+        return f"{name} + {spec.more}"
     if str(column) == "cycle.year":
-        return f"{name} - {one.years}"
-    said = name
-    for old, new in one.words.items() if column.name in spoken else ():
-        said = f"replace({said}, '{old}', '{new}')"
+        return f"{name} - {spec.years}"
+    expression = name
+    for old, new in spec.words.items() if column.name in text_columns else ():
+        expression = f"replace({expression}, '{old}', '{new}')"
     if str(column) in NUMBERED:
-        return f"(CAST({name} AS INTEGER) + {one.more}) || ltrim({said}, '0123456789')"
-    if column.name not in anew:
-        return said
-    drawn = _drawn(column, name, one)
-    return drawn if said == name else f"CASE WHEN {said} = {name} THEN {drawn} ELSE {said} END"
+        return f"(CAST({name} AS INTEGER) + {spec.more}) || ltrim({expression}, '0123456789')"
+    if column.name not in unique_columns:
+        return expression
+    drawn = _drawn(column, name, spec)
+    return (
+        drawn if expression == name else f"CASE WHEN {expression} = {name} THEN {drawn} ELSE {expression} END"
+    )
 
 
-def _drawn(column: sa.Column[Any], name: str, one: Copy) -> str:
+def _drawn(column: sa.Column[Any], name: str, spec: Copy) -> str:
     """Another value than in any other copy, as long as it was."""
     if column.type.python_type is bytes:
         return f"CASE WHEN {name} IS NOT NULL THEN randomblob(length({name})) END"
     if column.type.python_type is int:
-        return f"{name} + {one.number} * 1000"
+        return f"{name} + {spec.number} * 1000"
     if column.name == "token":  # of a fixed length
-        start, mark = 1 if one.years else 5, f"'{one.number:04d}'"
+        start, mark = 1 if spec.years else 5, f"'{spec.number:04d}'"
         other = f"CASE substr({name}, {start}, 4) WHEN {mark} THEN '9999' ELSE {mark} END"  # there by chance
         return f"substr({name}, 1, {start - 1}) || {other} || substr({name}, {start + 4})"
-    return f"{name} || '-{'Y' if one.years else 'C'}{one.number}'"
+    return f"{name} || '-{'Y' if spec.years else 'C'}{spec.number}'"
 
 
-def _anew(table: sa.Table, one: Copy) -> set[str]:
+def _anew(table: sa.Table, spec: Copy) -> set[str]:
     """Columns that would break a constraint if they were copied as they are: the last of each that nothing moves."""
     keys = [c for c in table.constraints if isinstance(c, sa.UniqueConstraint | sa.PrimaryKeyConstraint)]
     unique = [list(key.columns) for key in keys]
     unique += [list(index.columns) for index in table.indexes if index.unique]
     found = {name.partition(".")[2] for name in DRAWN if name.startswith(f"{table.name}.")}
     for columns in unique:
-        if not any(_moves(column, one) for column in columns):
+        if not any(_moves(column, spec) for column in columns):
             found.add(columns[-1].name)
     return found
 
 
-def _moves(column: sa.Column[Any], one: Copy) -> bool:
+def _moves(column: sa.Column[Any], spec: Copy) -> bool:
     to = leads_to(column)
-    return str(column) in NUMBERED or (bool(to) and to not in ONCE and not (one.years and to in STANDING))
+    return str(column) in NUMBERED or (bool(to) and to not in ONCE and not (spec.years and to in STANDING))
 
 
-def _which(table: sa.Table, one: Copy) -> str:
+def _which(table: sa.Table, spec: Copy) -> str:
     """The rows that are the community's, without the first day's journal."""
     if table.name == "journal":
-        first = f"SELECT MIN(at) FROM {one.source}.journal"
+        first = f"SELECT MIN(at) FROM {spec.source}.journal"
         return f"(subject_id IS NOT NULL OR at > ({first})) AND subject_kind IS NOT 'payee_account'"
     if table.name not in STANDING:
         return "1"

@@ -129,15 +129,15 @@ def _peer(mine: Winners, theirs: Winners, ballots: int) -> list[object]:
         return ["", "missing", ""]
     if ballots > SLOW and "--quick" in sys.argv:
         return ["", "not run", ""]
-    told: dict[str, set[str]] = {}
+    winners: dict[str, set[str]] = {}
     runs, warm_up = (1, 0) if ballots >= SLOW else (RUNS, 1)
     here, there = beside(
-        lambda: told.__setitem__("ours", mine()),
-        lambda: told.__setitem__("theirs", theirs()),
+        lambda: winners.__setitem__("ours", mine()),
+        lambda: winners.__setitem__("theirs", theirs()),
         runs=runs,
         warm_up=warm_up,
     )
-    return [there, here.times_quicker_than(there), "yes" if told["ours"] == told["theirs"] else "NO"]
+    return [there, here.times_quicker_than(there), "yes" if winners["ours"] == winners["theirs"] else "NO"]
 
 
 def main() -> None:

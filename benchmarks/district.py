@@ -187,14 +187,14 @@ TASKS = {"doctor": examined, "back-up": backed_up, "restore": restored, "move": 
 
 def apart(what: str, url: str, home: Path, at: datetime) -> str:
     """How long a task takes, its CPU, and the most memory it held."""
-    said = subprocess.run(
+    result = subprocess.run(
         [sys.executable, __file__, what, url, home, at.isoformat()],
         env=os.environ | {"PYTHONPATH": os.pathsep.join(sys.path)},
         check=True,
         stdout=subprocess.PIPE,
         text=True,
     )
-    return said.stdout.strip()
+    return result.stdout.strip()
 
 
 def task(what: str, url: str, home: str, at: str) -> None:
@@ -264,7 +264,9 @@ def main(communities: int) -> None:
     folder = rundir.make()
     databases = Databases(folder)
     try:
-        columns = [one for number in (1, communities) for one in measured(databases, folder, Size(number))]
+        columns = [
+            column for number in (1, communities) for column in measured(databases, folder, Size(number))
+        ]
     finally:
         rundir.remove(folder)
     print(
@@ -272,7 +274,7 @@ def main(communities: int) -> None:
         f"{'the whole district' if communities >= WHOLE else f'{communities / WHOLE:.0%} of the whole district'}. "
         f"Statements, then CPU of {RUNS} runs in process; “more”: what each waited for the server.\n"
     )
-    rows = [[what, *(one.get(what, "") for one in columns)] for what in columns[0] | columns[-1]]
+    rows = [[what, *(column.get(what, "") for column in columns)] for what in columns[0] | columns[-1]]
     heads = ["what", "with one", f"with {communities}", "the same on PostgreSQL"]
     print(table(heads[: 1 + len(columns)], rows))
 

@@ -54,10 +54,10 @@ def measured(founded: Founded) -> None:
             first = first or now
             longest, before = max(longest, now - before), now
             size += len(piece)
-        whole = time.perf_counter() - began
+        total = time.perf_counter() - began
     memory = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss / 1024
     rows: list[list[object]] = [
-        [f"bundle of {SIZE:,} entries, whole", show(whole)],
+        [f"bundle of {SIZE:,} entries, whole", show(total)],
         ["until its first byte", show(first)],
         ["longest pause between two pieces", show(longest)],
         ["size", f"{size / 1e6:.1f} MB"],

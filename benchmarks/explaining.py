@@ -91,8 +91,8 @@ def main() -> None:
         data = read(Path(sys.argv[1]).read_bytes()).data()
         print(f"{data.cast:,} ballots, {len(data.projects)} projects:", *raised(data, "mes_add1"))
         return
-    told = sys.argv[1:3] + ["10000", "100"][len(sys.argv[1:3]) :]
-    ballots, projects = int(told[0]), int(told[1])
+    arguments = sys.argv[1:3] + ["10000", "100"][len(sys.argv[1:3]) :]
+    ballots, projects = int(arguments[0]), int(arguments[1])
     data, smaller = a_round(ballots, projects), a_round(*SMALLER)
     print(f"{ballots:,} ballots, {len(data.ballots):,} distinct, {projects} projects\n")
     rows = []

@@ -85,13 +85,13 @@ def fill(databases: Databases, folder: Path, home: Path, size: Size) -> Flask:
         propose(connection, size)
     with at_work(app):
         vote(size)
-        words = clue_words()
+        search_terms = clue_words()
     with app.app_context(), in_bulk(home) as connection:
         live_through(connection, past, size)
-        multiply(connection, home, size, words)
+        multiply(connection, home, size, search_terms)
         keep_files(connection, home)
     with at_work(app):
-        for copy in {one.code for one in queries.in_states("open")} - {ballot.ROUND}:
+        for copy in {round_.code for round_ in queries.in_states("open")} - {ballot.ROUND}:
             shutil.copy(keys.path(ballot.ROUND), keys.path(copy))
         while tick(app):
             pass
@@ -114,15 +114,15 @@ def at_work(app: Flask) -> Iterator[None]:
 def in_bulk(home: Path) -> Iterator[sqlite3.Connection]:
     """The district's file with its triggers asleep: they would ask for every step. Nobody else is connected."""
     with closing(sqlite3.connect(home / DATABASE)) as connection:
-        for told in ("journal_mode=OFF", "synchronous=OFF", "cache_size=-500000", "temp_store=MEMORY"):
-            connection.execute(f"PRAGMA {told}")
-        asleep = connection.execute(
+        for pragma in ("journal_mode=OFF", "synchronous=OFF", "cache_size=-500000", "temp_store=MEMORY"):
+            connection.execute(f"PRAGMA {pragma}")
+        dropped = connection.execute(
             "SELECT type, name, sql FROM sqlite_master WHERE type = 'trigger' OR name = ?", (AFTERWARDS,)
         ).fetchall()
-        for kind, name, _ in asleep:
+        for kind, name, _ in dropped:
             connection.execute(f'DROP {kind} "{name}"')
         yield connection
-        for statement in (*relisted(), *(made for _, _, made in asleep)):
+        for statement in (*relisted(), *(create_sql for _, _, create_sql in dropped)):
             connection.execute(statement)
         connection.commit()
 
@@ -225,7 +225,7 @@ def live_through(connection: sqlite3.Connection, past: str, size: Size) -> None:
     copier = Copier(connection)
     for ago in range(1, size.years + 1):
         that = 2026 - ago
-        words = {
+        replacements = {
             "2025-": f"{that - 1}-",
             "2026-": f"{that}-",
             f"{COMMUNITY}-2026": f"{COMMUNITY}-{that}",
@@ -233,7 +233,7 @@ def live_through(connection: sqlite3.Connection, past: str, size: Size) -> None:
             f"{COMMUNITY}-V": f"{COMMUNITY}-V{ago}",
             '"year":2026': f'"year":{that}',
         }
-        copier.copy(Copy("past", ago, ago * YEAR, words, years=ago))
+        copier.copy(Copy("past", ago, ago * YEAR, replacements, years=ago))
     connection.execute("UPDATE payee_account SET pledge_id = pledge_id + ?", (YEAR,))
     # Nobody is asked once more, a year after: each such lot would list the whole roll.
     connection.execute("UPDATE project SET in_use_on = NULL WHERE id > ?", (2 * YEAR,))

@@ -43,7 +43,7 @@ def founded_application(
         if empty:
             url = databases.fresh(kind)
         else:
-            url = databases.fresh(kind, "founded", lambda made: founded.fill(folder, made))
+            url = databases.fresh(kind, "founded", lambda empty_url: founded.fill(folder, empty_url))
             founded.copy_keys(folder, url, home)
         environment = {
             "MICRO_PROJECTS_HOME": str(home),

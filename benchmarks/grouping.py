@@ -20,9 +20,9 @@ def answers(seed: int = 7) -> Any:
     camp = r.choice(4, PEOPLE, p=[0.5, 0.25, 0.15, 0.1])
     leaning = r.beta(0.6, 0.6, (4, STATEMENTS))[camp]
     drawn = r.random((PEOPLE, STATEMENTS))
-    said = np.where(drawn < 0.12, 0, np.where(drawn < 0.12 + 0.88 * leaning, 1, -1))
+    stances = np.where(drawn < 0.12, 0, np.where(drawn < 0.12 + 0.88 * leaning, 1, -1))
     diligence = r.beta(0.6, 2.4, PEOPLE)
-    return np.where(r.random((PEOPLE, STATEMENTS)) < diligence[:, None], said, MISSING).astype(np.int8)
+    return np.where(r.random((PEOPLE, STATEMENTS)) < diligence[:, None], stances, MISSING).astype(np.int8)
 
 
 def by_scikit_learn(matrix: Any) -> None:
@@ -42,8 +42,8 @@ def main() -> None:
     """Time it, beside scikit-learn where that is installed."""
     matrix = answers()
     progress("grouping")
-    whole = measure(lambda: results.figure(matrix, range(1, STATEMENTS + 1)), runs=3, warm_up=1)
-    rows = [[f"{PEOPLE:,} × {STATEMENTS}: groups, counts, what they stand for", whole]]
+    times = measure(lambda: results.figure(matrix, range(1, STATEMENTS + 1)), runs=3, warm_up=1)
+    rows = [[f"{PEOPLE:,} × {STATEMENTS}: groups, counts, what they stand for", times]]
     if find_spec("sklearn"):
         ours, theirs = beside(
             lambda: grouping.find(matrix), lambda: by_scikit_learn(matrix), runs=1, warm_up=0

@@ -58,10 +58,10 @@ SAID = "".join(map(chr, range(0x4E00, 0x5200)))
 @contextmanager
 def by_message(story: Story) -> Iterator[None]:
     """Meanwhile the installation has a channel for SMS. Nothing is sent there: `deliver` takes all."""
-    told = story.app.extensions["settings"]
-    story.app.extensions["settings"] = replace(told, sms_url="http://127.0.0.1/")
+    settings = story.app.extensions["settings"]
+    story.app.extensions["settings"] = replace(settings, sms_url="http://127.0.0.1/")
     yield
-    story.app.extensions["settings"] = told
+    story.app.extensions["settings"] = settings
 
 
 def deliver(story: Story) -> None:
@@ -75,11 +75,14 @@ def play_reaching(watch: Watch) -> None:
     with community(watch) as story, boards.at_once():
         worker, place = story.actor("worker1"), again().place()
         for _ in range(TIMES):
-            made = activation.draw(
-                [one.person_id for one in waiting.residents(place.id, story.clock.now(), slips.MOST)]
+            issued = activation.draw(
+                [
+                    resident.person_id
+                    for resident in waiting.residents(place.id, story.clock.now(), slips.MOST)
+                ]
             )
             with begin_write() as now:
-                activation.issue(worker, place, made, now)
+                activation.issue(worker, place, issued, now)
         with by_message(story):
             for some in message_actions.in_turns(place, story.clock.now())[:TIMES]:
                 with begin_write() as now:
@@ -100,9 +103,12 @@ def play_reaching(watch: Watch) -> None:
             with begin_write() as now:
                 paper.note(worker, place, began, doors, now)
             to = letters.to_print(story.round.id, None, MOST_LETTERS)
-            round_, made = story.round, {one.entry_id: base32.generate_code(LETTER_LENGTH) for one in to}
+            round_, issued = (
+                story.round,
+                {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in to},
+            )
             with begin_write() as now:
-                codes.issue(worker, round_, made, now)
+                codes.issue(worker, round_, issued, now)
 
 
 def play_followed(watch: Watch) -> None:
@@ -110,12 +116,12 @@ def play_followed(watch: Watch) -> None:
     with community(watch, 10 * FOLLOWERS) as story, boards.at_once():
         with watch.away():
             story.open_cycle()
-            made = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
+            advanced = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
             there = db.session.scalars(select(RollEntry.person_id).order_by(RollEntry.id.desc())).all()
             with begin_write() as now:
                 rows = [
-                    {"person_id": person, "subject_id": one.id, "since": now}
-                    for n, one in enumerate(made)
+                    {"person_id": person, "subject_id": proposal.id, "since": now}
+                    for n, proposal in enumerate(advanced)
                     for person in there[n % 10 * FOLLOWERS :][:FOLLOWERS]
                 ]
                 db.session.execute(insert(Follow), rows)
@@ -127,12 +133,12 @@ def play_followed(watch: Watch) -> None:
             story.close()
             story.adopt()
             story.pass_days(1)
-        chosen = [one for one in made if one.state == "selected"]
+        chosen = [proposal for proposal in advanced if proposal.state == "selected"]
         story.wait_for("D3", chosen)
-        for one in chosen[:TIMES]:
+        for proposal in chosen[:TIMES]:
             with begin_write() as now:
                 ruling = decision_actions.Ruling(True, "第1次", now.date(), "")
-                decision_actions.decide(story.actor("officer"), one, ruling, now)
+                decision_actions.decide(story.actor("officer"), proposal, ruling, now)
 
 
 def play_tables(watch: Watch) -> None:
@@ -177,23 +183,23 @@ def play_arguing(watch: Watch) -> None:
     with community(watch, 3 * FOLLOWERS) as story, boards.at_once():
         with watch.away():
             story.open_cycle()
-            story.deliberate([made := story.propose("项目", 10_000)])
+            story.deliberate([proposal := story.propose("项目", 10_000)])
         there = db.session.scalars(select(RollEntry).order_by(RollEntry.id.desc()).limit(3 * FOLLOWERS)).all()
         for n in range(ARGUMENTS):
             with begin_write() as now:
-                arguments.write(story.actor(f"resident{n + 1:02d}"), made, "for", f"理由{SAID[n]}", now)
+                arguments.write(story.actor(f"resident{n + 1:02d}"), proposal, "for", f"理由{SAID[n]}", now)
         with watch.away(), begin_write():
-            said = db.session.scalars(select(Argument.id)).all()
+            argument_ids = db.session.scalars(select(Argument.id)).all()
             marks = [
-                {"argument_id": one, "entry_id": entry.id, "agrees": (n + one) % 3 > 0}
+                {"argument_id": argument_id, "entry_id": entry.id, "agrees": (n + argument_id) % 3 > 0}
                 for n, entry in enumerate(there)
-                for one in said[n % 2 :: 2]
+                for argument_id in argument_ids[n % 2 :: 2]
             ]
             db.session.execute(insert(ArgumentMark), marks)
         for n in range(TIMES):
             by = story.actor(f"resident{n + 1:02d}")
             with begin_write() as now:
-                arguments.mark(by, made, ARGUMENTS, True, now)
+                arguments.mark(by, proposal, ARGUMENTS, True, now)
 
 
 def play_objecting(watch: Watch) -> None:
@@ -201,14 +207,14 @@ def play_objecting(watch: Watch) -> None:
     with community(watch, OBJECTIONS) as story, boards.at_once():
         with watch.away():
             story.open_cycle()
-            notice = story.disclose("D1", [made := story.propose("项目", 10_000)])
+            notice = story.disclose("D1", [proposal := story.propose("项目", 10_000)])
         place, officer = again().place(), story.actor("officer")
         for entry in db.session.scalars(
             select(RollEntry).order_by(RollEntry.id.desc()).limit(OBJECTIONS)
         ).all():
             by = Actor(entry.person_id, "居民", (), (OnRoll(entry.id, place.id, place.path),))
             with begin_write() as now:
-                objections.file_objection(by, notice, objections.Said(made.ref, SAID[:100]), now)
+                objections.file_objection(by, notice, objections.Said(proposal.ref, SAID[:100]), now)
         with begin_write() as now:
             deciding.acknowledge_together(officer, db.session.scalars(select(Objection)).all(), now)
         with begin_write() as now:

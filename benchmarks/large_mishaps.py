@@ -34,16 +34,18 @@ LATE, VOLUNTEERS = 1000, 200
 def upheld(story: Story, notice: Notice, against: Subject | None, outcome: str) -> None:
     """Somebody objects to one thing of a notice, or to its procedure, and is right."""
     with begin_write() as now:
-        made = objections.file_objection(
+        objection = objections.file_objection(
             story.actor("resident02"), notice, objections.Said(against, "没有按规定办"), now
         )
     by = next(
-        one for one in map(story.actor, ("officer", "officer2", "district")) if one.id == made.handler_id
+        officer
+        for officer in map(story.actor, ("officer", "officer2", "district"))
+        if officer.id == objection.handler_id
     )
     with begin_write() as now:
-        deciding.acknowledge(by, made, now)
+        deciding.acknowledge(by, objection, now)
     with begin_write() as now:
-        deciding.decide(by, made, outcome, "属实。", now)
+        deciding.decide(by, objection, outcome, "属实。", now)
     story.to(story.clock.now())
 
 
@@ -60,14 +62,14 @@ def play_upheld(watch: Watch) -> None:
         with community(watch, 0) as story, boards.at_once():
             with watch.away():
                 story.open_cycle()
-                made = [story.propose(f"项目{n}", 10_000) for n in range(PROPOSALS)]
-                notice = story.disclose("D1", made)
+                proposals = [story.propose(f"项目{n}", 10_000) for n in range(PROPOSALS)]
+                notice = story.disclose("D1", proposals)
             upheld(story, notice, None, outcome)
         with community(watch, 0) as story, boards.at_once():
             with watch.away():
                 story.open_cycle()
-                made = story.advance({f"项目{n}": 10_000 for n in range(PROJECTS)})
-            upheld(story, newest(made, "D2"), None, outcome)
+                proposals = story.advance({f"项目{n}": 10_000 for n in range(PROJECTS)})
+            upheld(story, newest(proposals, "D2"), None, outcome)
 
 
 def play_result(watch: Watch) -> None:
@@ -91,11 +93,11 @@ def play_tie(watch: Watch) -> None:
             story.freeze()
             story.to(story.round.opens_at)
             cast(story.round, alike=True)
-        lot = queries.tie_lot(story.close().id)
-        story.to(lot.number_due_at)
+        draw = queries.tie_lot(story.close().id)
+        story.to(draw.number_due_at)
         for by in map(story.actor, ("moderator", "affairs")):
             with begin_write() as now:
-                lots.enter_number(by, lot, "042", now)
+                lots.enter_number(by, draw, "042", now)
         story.to(story.clock.now())
         assert story.round.state == "counted"
 
@@ -106,15 +108,15 @@ def play_few(watch: Watch) -> None:
         with watch.away():
             without_clues()
             story.open_cycle(min_turnout=10_000)
-            made = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
+            proposals = story.advance({f"项目{n}": 10_000 + 700 * n for n in range(PROJECTS)})
             story.freeze()
             story.to(story.round.opens_at)
             cast(story.round)
         story.close()
         story.close()  # it was extended once
-        for one in made:
+        for proposal in proposals:
             with begin_write() as now:
-                results.resolve_one(story.actor("moderator"), one.id, True, now)
+                results.resolve_one(story.actor("moderator"), proposal.id, True, now)
         story.to(story.clock.now())
         assert story.round.state == "adopted"
 
@@ -128,7 +130,9 @@ def play_volunteers(watch: Watch) -> None:
             newest = select(RollEntry.person_id).order_by(RollEntry.id.desc()).limit(VOLUNTEERS)
             there, project = db.session.scalars(newest).all(), watched.project.id
             with begin_write() as now:
-                db.session.add_all(Consent(project_id=project, person_id=one, at=now) for one in there)
+                db.session.add_all(
+                    Consent(project_id=project, person_id=person_id, at=now) for person_id in there
+                )
         watched.pass_days(5)
         watched.numbered(watched.prepared())
         watched.pass_days(30)

@@ -105,12 +105,12 @@ def cast(round_: Round, *, alike: bool = False) -> None:
         chosen = (
             [codes[n % len(codes)]] if alike else drawn.sample(codes, drawn.randrange(1, round_.most + 1))
         )
-        said = record_content.Content(Ballot(tuple(chosen)))
-        body = record_content.payload(round_.frozen_hash, said)
-        one = {"round_id": round_.id, "entry_id": entry}
-        marks.append({**one, "channel": "web", "salt": os.urandom(32)})
+        content = record_content.Content(Ballot(tuple(chosen)))
+        body = record_content.payload(round_.frozen_hash, content)
+        key = {"round_id": round_.id, "entry_id": entry}
+        marks.append({**key, "channel": "web", "salt": os.urandom(32)})
         box = sealing.seal(round_.public_key, body, round_.ballot_size)
-        sealed.append({**one, "sealed": box, "salt": os.urandom(32)})
+        sealed.append({**key, "sealed": box, "salt": os.urandom(32)})
     with begin_write():
         db.session.execute(insert(RollMark), marks)
         db.session.execute(insert(SealedBallot), sealed)
@@ -147,7 +147,7 @@ def play_round(watch: Watch) -> None:
         opened(watch, story)
         sheets = PAPER + IN_AN_ORDER
         serials = [
-            one for _ in range(sheets // IN_AN_ORDER) for one in papers.print_sheets(story, IN_AN_ORDER)
+            serial for _ in range(sheets // IN_AN_ORDER) for serial in papers.print_sheets(story, IN_AN_ORDER)
         ]
         papers.hand_out(story, 1, sheets)
         with watch.away():
@@ -155,7 +155,7 @@ def play_round(watch: Watch) -> None:
         papers.take_back(story, 1, sheets)
         papers.to_entering(story)
         table = "票号,选择\n" + "".join(
-            f"{one},{n % PROJECTS + 1}\n" for n, one in enumerate(serials[:PAPER])
+            f"{serial},{n % PROJECTS + 1}\n" for n, serial in enumerate(serials[:PAPER])
         )
         for worker in map(story.actor, ("worker1", "worker2")):
             round_ = story.round
@@ -207,7 +207,7 @@ def play_conversation(watch: Watch) -> None:
             talk = viewpoints.open_conversation(
                 story.actor("moderator"), place, "电动车能不能进楼道？", "", period, seeds, now
             )
-            of = {"conversation_id": talk.id}
+            common = {"conversation_id": talk.id}
             more = {
                 "seed": False,
                 "author_id": talk.opened_by,
@@ -218,15 +218,21 @@ def play_conversation(watch: Watch) -> None:
             }
             db.session.execute(
                 insert(Statement),
-                [{**of, **more, "number": n, "text": f"说法{n}"} for n in range(9, STATEMENTS + 1)],
+                [{**common, **more, "number": n, "text": f"说法{n}"} for n in range(9, STATEMENTS + 1)],
             )
-            said = db.session.scalars(select(Statement.id)).all()
+            statement_ids = db.session.scalars(select(Statement.id)).all()
             listed = select(RollEntry.id).where(RollEntry.place_id == place.id).limit(TALKING)
-            who = [{**of, "entry_id": entry} for entry in db.session.scalars(listed)]
-            db.session.execute(insert(Participant), [{**one, "answers": STATEMENTS} for one in who])
+            participants = [{**common, "entry_id": entry} for entry in db.session.scalars(listed)]
+            db.session.execute(
+                insert(Participant), [{**participant, "answers": STATEMENTS} for participant in participants]
+            )
             db.session.execute(
                 insert(Stance),
-                [{**one, "statement_id": n, "value": drawn.choice((1, 0, -1))} for one in who for n in said],
+                [
+                    {**participant, "statement_id": n, "value": drawn.choice((1, 0, -1))}
+                    for participant in participants
+                    for n in statement_ids
+                ],
             )
             talk.participants, talk.answers = TALKING, TALKING * STATEMENTS
         story.pass_days(1)
@@ -250,10 +256,10 @@ def play_council(watch: Watch) -> None:
         HANG.register()
         with watch.away():
             story.open_cycle()
-            made = [story.propose(f"项目{n}", 10_000 + 70 * n) for n in range(PROPOSALS)]
-        while not all(proposal.state == "deliberating" for proposal in made):
+            proposals = [story.propose(f"项目{n}", 10_000 + 70 * n) for n in range(PROPOSALS)]
+        while not all(proposal.state == "deliberating" for proposal in proposals):
             story.pass_days(1)
-        for proposal in made[:PROJECTS]:
+        for proposal in proposals[:PROJECTS]:
             with watch.away(), begin_write() as now:
                 opine(story.actor("officer"), proposal, proposal.estimate, now)
         council = Council(story.app, story.clock, story.founded)
@@ -277,7 +283,7 @@ def play_council(watch: Watch) -> None:
         council.close()
         council.draw()
         council.sign()
-        story.wait_for("D2", made[:PROJECTS])
+        story.wait_for("D2", proposals[:PROJECTS])
 
 
 def play_forum(watch: Watch) -> None:
@@ -300,11 +306,13 @@ def play_forum(watch: Watch) -> None:
             forum = forums.call(story.actor("worker1"), story.founded.place(), plan, now)
         ahead = draw_actions.frozen(forum)
         with begin_write() as now:
-            lot = draw_actions.prepare(story.actor("worker1"), forum, "体彩排列五第26001期", soon, now, ahead)
+            draw = draw_actions.prepare(
+                story.actor("worker1"), forum, "体彩排列五第26001期", soon, now, ahead
+            )
         story.clock.move_to(soon)
         for login in ("worker1", "moderator"):
             with begin_write() as now:
-                lots.enter_number(story.actor(login), db.session.get_one(Lot, lot.id), "47110", now)
+                lots.enter_number(story.actor(login), db.session.get_one(Lot, draw.id), "47110", now)
         tick(story.app)
         story.pass_days(4)
 
@@ -337,8 +345,8 @@ def play_bank(watch: Watch) -> None:
         assert db.session.scalar(select(func.count()).select_from(BankMatch)) == PAID
         finance, place = bank.as_("finance"), bank.place
         there = explain_queries.foreign(place)
-        like = [one for one in there if one.words.name == "第7号公司"]
-        keys, only = [one.key for one in like], explain_queries.among(like, there)  # as its view does
+        like = [line for line in there if line.words.name == "第7号公司"]
+        keys, only = [line.key for line in like], explain_queries.among(like, there)  # as its view does
         with begin_write() as now:
             explain_actions.remember(
                 finance, place, keys, ("第7号公司", ""), "other_money", "别的经费。", now, only
@@ -375,8 +383,8 @@ def play_founding(watch: Watch) -> None:
         empty.app.app_context(),
     ):
         with begin_write() as now:
-            made = founding.found(first, now)
-        founding.add_rest(rest, made.administrator)
+            result = founding.found(first, now)
+        founding.add_rest(rest, result.administrator)
 
 
 def play_year(watch: Watch) -> None:

@@ -91,7 +91,7 @@ def in_bulk(path: str, size: int) -> int:
         for level, at, digest in connection.execute('SELECT level, "index", hash FROM log_node')
     }
     marks = ", ".join(f":{name}" for name in columns)
-    made: list[tuple[int, int, int, bytes]] = []
+    new_nodes: list[tuple[int, int, int, bytes]] = []
     entries: list[dict[str, Any]] = []
     for index, entry in enumerate(_entries(like["entry"], first, size), first):
         leaf = merkle.leaf_hash(entry)
@@ -107,15 +107,15 @@ def in_bulk(path: str, size: int) -> int:
         )
         for level, at, digest in merkle.appended(index, leaf, lambda level, at: nodes[level, at]):
             nodes[level, at] = digest
-            made.append((log, level, at, digest))
+            new_nodes.append((log, level, at, digest))
             if level and at:  # its children and what stands before it are never asked for again
                 nodes.pop((level - 1, 2 * at), None)
                 nodes.pop((level - 1, 2 * at + 1), None)
         if len(entries) == BATCH or index == size - 1:
             connection.executemany(f"INSERT INTO log_entry VALUES ({marks})", entries)  # noqa: S608
-            connection.executemany("INSERT INTO log_node VALUES (?, ?, ?, ?)", made)
+            connection.executemany("INSERT INTO log_node VALUES (?, ?, ?, ?)", new_nodes)
             entries.clear()
-            made.clear()
+            new_nodes.clear()
     connection.execute("UPDATE log SET size = ?", (size,))
     for _kind, _name, sql in aside:
         connection.execute(sql)
@@ -126,8 +126,8 @@ def in_bulk(path: str, size: int) -> int:
 
 def _entries(like: bytes, first: int, size: int) -> Iterator[bytes]:
     """Entries that differ in their content, canonical."""
-    said = json.loads(like) | {"content": f"sha256:{_CONTENT.hexdigest()}", "supersedes": None}
-    before, after = canonical.dump(said | {"issued_at": "@"}).split(b'"@"')
+    fields = json.loads(like) | {"content": f"sha256:{_CONTENT.hexdigest()}", "supersedes": None}
+    before, after = canonical.dump(fields | {"issued_at": "@"}).split(b'"@"')
     for number in range(first, size):
         at = datetime.fromtimestamp(1_700_000_000 + number, UTC).isoformat()
         yield before + f'"{at}"'.encode() + after
@@ -163,12 +163,12 @@ def in_process(app: Flask, home: Path) -> list[list[object]]:
             file.flush()
             os.fsync(file.fileno())
 
-    def whole() -> None:
+    def append_and_sign() -> None:
         append(app)
         assert sign_due(app) == 1
 
-    ours, theirs = beside(whole, bare, runs=RUNS, warm_up=3)
-    cpu = measure(whole, runs=RUNS, clock=time.process_time)
+    ours, theirs = beside(append_and_sign, bare, runs=RUNS, warm_up=3)
+    cpu = measure(append_and_sign, runs=RUNS, clock=time.process_time)
     signature = measure(lambda: note.ed25519_signature(bytes(32), b"x" * 100), runs=200)
     return [
         [f"append + root + signature at {SIZE:,}", ours],
@@ -193,14 +193,22 @@ def read(app: Flask) -> list[list[object]]:
     def inclusion() -> None:
         index = chance.randrange(size)
         proof, leaf = page_queries.with_nodes(
-            log, lambda read: (merkle.inclusion_proof(index, size, read), read(0, index))
+            log,
+            lambda measure_reads: (
+                merkle.inclusion_proof(index, size, measure_reads),
+                measure_reads(0, index),
+            ),
         )
         assert merkle.verify_inclusion(leaf, index, size, proof, root)
 
     def consistency() -> None:
         old = chance.randrange(1, size)
         proof, was = page_queries.with_nodes(
-            log, lambda read: (merkle.consistency_proof(old, size, read), merkle.root(old, read))
+            log,
+            lambda measure_reads: (
+                merkle.consistency_proof(old, size, measure_reads),
+                merkle.root(old, measure_reads),
+            ),
         )
         assert merkle.verify_consistency(old, size, was, root, proof)
 

@@ -234,8 +234,8 @@ def _serve(folder: Path, url: str) -> None:
         _sign_in(page)
         page.goto(f"/sessions/{council.code}/chair")
         rounds = Session(council, Tablet(page)).rounds()
-        while sys.stdin.readline() and (one := next(rounds, None)):
-            print(json.dumps(one), flush=True)
+        while sys.stdin.readline() and (result := next(rounds, None)):
+            print(json.dumps(result), flush=True)
         browser.close()
     server.shutdown()
 
@@ -285,7 +285,10 @@ def main() -> None:
     """This release, and another beside it."""
     from machine import Times, progress, show, table
 
-    folders = [Path(__file__).resolve().parent.parent, *(Path(one).resolve() for one in sys.argv[1:])]
+    folders = [
+        Path(__file__).resolve().parent.parent,
+        *(Path(argument).resolve() for argument in sys.argv[1:]),
+    ]
     releases = [Release(folder) for folder in reversed(folders)]
     playing = True
     while playing:
@@ -293,12 +296,12 @@ def main() -> None:
         for release in releases:
             playing = release.turn()
     rows = []
-    for what, told in STEPS.items():
+    for what, description in STEPS.items():
         for release, name in zip(releases, ["before", "now"][-len(releases) :], strict=True):
             times = Times(tuple(release.seconds[what][WARM_UP:]), WARM_UP)
             taps, swipes = release.fingers[what]
             by_hand = show(times.median + A_TAP * (taps + swipes))
-            rows.append([f"{what}: {told}", name, taps, swipes, times, by_hand])
+            rows.append([f"{what}: {description}", name, taps, swipes, times, by_hand])
     print(table(["what", "release", "taps", "swipes", "the machine", f"with {A_TAP} s a touch"], rows))
 
 

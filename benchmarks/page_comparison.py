@@ -102,7 +102,7 @@ def compare(other: Path, runs: int, limit: int | None = None) -> None:
         for number, path in enumerate(paths, 1):
             if number % 20 == 1:
                 progress(f"URL {number} of {len(paths)}")
-            login = next((one for one in LOGINS if time_request(before, one, path)), None)
+            login = next((candidate for candidate in LOGINS if time_request(before, candidate, path)), None)
             if login is None:
                 continue
             if page := time_page(before, now, login, path, runs):

@@ -75,7 +75,7 @@ def _wait(address: str) -> None:
 
 def _row(browser: Browser, what: str, target: str, url: str, login: str = "") -> list[str]:
     progress(f"loading {what}")
-    first, whole, weight = [], [], 0
+    paint_times, load_times, weight = [], [], 0
     for _ in range(RUNS):
         context = browser.new_context(viewport={"width": 390, "height": 760}, device_scale_factor=2)
         page = context.new_page()
@@ -91,19 +91,19 @@ def _row(browser: Browser, what: str, target: str, url: str, login: str = "") ->
         phone.send("Network.emulateNetworkConditions", {"offline": False, **LINE})
         phone.send("Emulation.setCPUThrottlingRate", {"rate": SLOWER})
         seen: list[float] = []
-        phone.on("Network.loadingFinished", lambda told, seen=seen: seen.append(told["encodedDataLength"]))
+        phone.on("Network.loadingFinished", lambda event, seen=seen: seen.append(event["encodedDataLength"]))
         began = time.perf_counter()
         page.goto(url, wait_until="load")
-        whole.append(time.perf_counter() - began)
+        load_times.append(time.perf_counter() - began)
         page.wait_for_function(PAINTED)
-        first.append(page.evaluate(PAINTED) / 1000)
+        paint_times.append(page.evaluate(PAINTED) / 1000)
         weight = round(sum(seen) / 1000)
         context.close()
     return [
         what,
         target,
-        " / ".join(map(show, sorted(first))),
-        " / ".join(map(show, sorted(whole))),
+        " / ".join(map(show, sorted(paint_times))),
+        " / ".join(map(show, sorted(load_times))),
         str(weight),
     ]
 

@@ -63,7 +63,7 @@ def fill() -> str:
                 }
             )
             for term in similar_rules.weights(title, wish):
-                terms += [(term, one, key) for one in (kind, "")]
+                terms += [(term, term_kind, key) for term_kind in (kind, "")]
         for model, rows in ((SubjectRow, subjects), (PastProject, entries)):
             connection.execute(insert(model), rows)
         bulk.insert_rows(PastTerm, "term kind project_id", terms)
@@ -79,11 +79,11 @@ def ask(path: str) -> tuple[list[float], int]:
         kind = draw.choice(("", *KINDS))
         db.session.rollback()
         start = time.perf_counter()
-        told = rules.guidance(queries.alike(title, wish, kind, path), wish)
+        guidance = rules.guidance(queries.alike(title, wish, kind, path), wish)
         taken = (time.perf_counter() - start) * 1000
         if run >= 20:  # the first warm the caches
             times.append(taken)
-            answered += told is not None
+            answered += guidance is not None
     return sorted(times), answered
 
 

@@ -109,11 +109,11 @@ def bare() -> Callable[[], bytes]:
 
     def line() -> bytes:
         inputs = {"t": f"你好（{next(count)}）"}
-        made = typst.compile(
+        pdf = typst.compile(
             BARE, font_paths=_fonts(), sys_inputs=inputs, pdf_standards=STANDARDS, timestamp=0
         )
-        assert isinstance(made, bytes)
-        return made
+        assert isinstance(pdf, bytes)
+        return pdf
 
     return line
 

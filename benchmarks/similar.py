@@ -86,10 +86,10 @@ def words(draw: random.Random, number: int) -> tuple[str, str]:
         title, problem = draw.choice(ENGLISH)
         return f"{title} {draw.randrange(1, 400)}", problem
     thing, problem = draw.choice(WHAT)
-    said = "，".join("".join(draw.sample(OTHER, 3)) for _ in range(4))
+    filler = "，".join("".join(draw.sample(OTHER, 3)) for _ in range(4))
     return (
         f"{draw.choice(AT)}{draw.choice(HOW)}{thing}",
-        f"{problem}。{said}。{draw.randrange(1, 90)}栋的住户都知道。",
+        f"{problem}。{filler}。{draw.randrange(1, 90)}栋的住户都知道。",
     )
 
 
@@ -97,13 +97,13 @@ def words(draw: random.Random, number: int) -> tuple[str, str]:
 def texts(count: int) -> list[tuple[str, str, tuple[str, ...]]]:
     """Title, problem and the words by which they are found: the same for both databases."""
     draw = random.Random(1)
-    said = [words(draw, n) for n in range(count)]
-    return [(*one, tuple(map(sys.intern, weights(*one)))) for one in said]
+    pairs = [words(draw, n) for n in range(count)]
+    return [(*pair, tuple(map(sys.intern, weights(*pair)))) for pair in pairs]
 
 
 def fill() -> int:
     """Rows in bulk; the community's id."""
-    pack = Pack().frozen().decode()
+    ruleset = Pack().frozen().decode()
     place = db.session.scalars(select(Place).where(Place.level == "community").order_by(Place.id)).first()
     author = db.session.scalars(select(Person).order_by(Person.id)).first()
     assert place is not None and author is not None
@@ -117,7 +117,7 @@ def fill() -> int:
         "state": "open",
         "state_since": START,
         "year": 2020,
-        "pack_json": pack,
+        "pack_json": ruleset,
         "pack_hash": b"-",
     }
     connection.execute(insert(SubjectRow), [subject | {"cycle_id": None}])
@@ -206,10 +206,10 @@ def ask(place_id: int) -> tuple[list[float], int]:
     for run in range(RUNS + 20):
         title, problem = words(draw, run)
         cut = draw.choice((2, 4, len(title)))
-        said = problem if cut == len(title) else ""
+        typed_problem = problem if cut == len(title) else ""
         db.session.rollback()
         start = time.perf_counter()
-        found = similar_queries.similar(place_id, title[:cut], said)
+        found = similar_queries.similar(place_id, title[:cut], typed_problem)
         taken = (time.perf_counter() - start) * 1000
         if run >= 20:  # the first warm the caches
             times.append(taken)

@@ -207,9 +207,9 @@ def one(kind: str, count: int, form: str) -> None:
 def apart(kind: str, form: str, count: int) -> list[str]:
     """`one`, in a process of its own; as a row of the table."""
     progress(f"reading {kind} as {form}, {count:,} rows")
-    asked = [sys.executable, __file__, kind, str(count), form]
-    said = subprocess.run(asked, capture_output=True, text=True, check=True).stdout.split("\t")
-    return [kind, form, *(cell.strip() for cell in said)]
+    command = [sys.executable, __file__, kind, str(count), form]
+    cells = subprocess.run(command, capture_output=True, text=True, check=True).stdout.split("\t")
+    return [kind, form, *(cell.strip() for cell in cells)]
 
 
 def main() -> None:

@@ -56,7 +56,7 @@ def application(databases: Databases, folder: Path, communities: int) -> Flask:
 
 def fill(communities: int) -> None:
     """Rows in bulk: a community, its open cycle, its proposals, some still seeking seconds, some screened."""
-    at, pack = now(), Pack().frozen().decode()
+    at, ruleset = now(), Pack().frozen().decode()
     above = db.session.query(Place).filter_by(level="subdistrict").first()
     author = db.session.query(Person).first()
     assert above is not None and author is not None
@@ -80,7 +80,7 @@ def fill(communities: int) -> None:
                 "state": "open",
                 "state_since": at,
                 "year": 2026,
-                "pack_json": pack,
+                "pack_json": ruleset,
                 "pack_hash": b"-",
             }
         )
@@ -123,13 +123,13 @@ def _proposal(key: int, number: int, author: int) -> dict[str, object]:
         "number": number,
         "version": 1,
     }
-    words = {
+    content = {
         "title": f"提案 {number}",
         "kind": "works",
         "estimate": Money.yuan(1_000 * number),
         "organisation": "",
     }
-    return given | words | {"seconds": 3, "submitted_at": now()}
+    return given | content | {"seconds": 3, "submitted_at": now()}
 
 
 def main() -> None:

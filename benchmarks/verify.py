@@ -20,18 +20,18 @@ ENTRIES, LEAVES, RUNS = 10_000, 1_000_000, 3
 
 def bundle(entries: int) -> Bench:
     """A log whose every fourth entry is about money, as those are looked at most."""
-    made = Bench()
+    log = Bench()
     money = 0
     for number in range(entries):
         if number % 4:
             facts: dict[str, object] = {"milestone": number, "percent": number % 101, "text": "已核实，" * 40}
-            made.add("project.milestone", facts, "project:FT-LH-2026-001", "2026-06-01T09:00:00+08:00")
+            log.add("project.milestone", facts, "project:FT-LH-2026-001", "2026-06-01T09:00:00+08:00")
             continue
         money += 1
         posting = {"act": "open", "fen": 100, "from": "grant", "number": money, "to": "pool"}
-        told = {"cycle": "FT-LH-2026", "postings": [posting]}
-        made.add("money.open", told, "cycle:FT-LH-2026", "2026-06-01T09:00:00+08:00")
-    return made
+        money_facts = {"cycle": "FT-LH-2026", "postings": [posting]}
+        log.add("money.open", money_facts, "cycle:FT-LH-2026", "2026-06-01T09:00:00+08:00")
+    return log
 
 
 def read_and_hash(path: Path) -> None:

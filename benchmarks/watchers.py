@@ -205,14 +205,14 @@ def report(
     seconds: float,
 ) -> None:
     """The figures."""
-    whole = {v: times for v, times in course.seen.items() if v in pressed and len(times) == WATCHERS}
-    to_all = [max(times) - pressed[v][0] for v, times in whole.items()]
-    to_each = [one - pressed[v][0] for v, times in whole.items() for one in times]
+    seen_by_all = {v: times for v, times in course.seen.items() if v in pressed and len(times) == WATCHERS}
+    to_all = [max(times) - pressed[v][0] for v, times in seen_by_all.items()]
+    to_each = [seen_at - pressed[v][0] for v, times in seen_by_all.items() for seen_at in times]
     acts = [answered - began for began, answered in pressed.values()]
     print(
         f"{WATCHERS} watchers for {seconds:.0f} s on two workers: {course.polls} polls "
         f"({course.polls / seconds:.0f} a second), {course.news} with news, {course.errors} errors; "
-        f"{len(pressed)} acts, {len(whole)} of them seen by every watcher.\n"
+        f"{len(pressed)} acts, {len(seen_by_all)} of them seen by every watcher.\n"
     )
     rows = [
         [

@@ -87,8 +87,8 @@ def create_app(settings: Settings | None = None, clock: Clock | None = None) -> 
         app.extensions["steady"] = Steady(settings.home / CLOCK_MARK)  # simulated clocks jump on purpose
     # take the scheme from the nearest proxy, unless each proxy added its own
     if proxies := settings.trusted_proxies:
-        each = ProxyFix(app.wsgi_app, x_for=proxies, x_proto=proxies)
-        app.wsgi_app = ProxyFix(each, x_for=0, x_proto=1)  # type: ignore[method-assign]
+        proxied_app = ProxyFix(app.wsgi_app, x_for=proxies, x_proto=proxies)
+        app.wsgi_app = ProxyFix(proxied_app, x_for=0, x_proto=1)  # type: ignore[method-assign]
     app.url_map.converters.update(converters.CONVERTERS)
     registry.load_models()
     _database(app)
@@ -153,15 +153,15 @@ def _engine_options(url: str) -> dict[str, Any]:
     than the default of 500 because the application has over a thousand statements. SQLite's per-connection
     statement cache is small to save memory.
     """
-    every = {"hide_parameters": True, "query_cache_size": 2000}
+    common = {"hide_parameters": True, "query_cache_size": 2000}
     if url.startswith("sqlite"):
         return {
-            **every,
+            **common,
             "pool_size": 6,  # one per thread; a new connection must first read the schema
             "pool_use_lifo": True,
             "connect_args": {"timeout": 10, "check_same_thread": False, "cached_statements": 128},
         }
-    return {**every, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True, "pool_pre_ping": True}
+    return {**common, "pool_size": 12, "max_overflow": 4, "pool_use_lifo": True, "pool_pre_ping": True}
 
 
 def _limit_text() -> None:
@@ -185,33 +185,33 @@ def _unready(app: Flask) -> str:
         return "the machine's clock has leapt; see micro-projects clock"
     if signing_failed(app.extensions["clock"].now()):
         return "the log is not signed; see micro-projects doctor"
-    mark: Path = app.extensions["settings"].home / TICK_MARK
-    if not mark.exists() or abs(time.time() - mark.stat().st_mtime) > STALE_SECONDS:
+    tick_file: Path = app.extensions["settings"].home / TICK_MARK
+    if not tick_file.exists() or abs(time.time() - tick_file.stat().st_mtime) > STALE_SECONDS:
         return "the last tick is over a minute old"
     return ""
 
 
 def _context() -> dict[str, Any]:
     """Return the template context, cached per request until the language or the signed-in user changes."""
-    whose = (locale.language(), get_actor_or_none())
-    kept: tuple[object, dict[str, Any]] | None = request.environ.get(_FRAME)
-    if kept is None or kept[0] != whose:
-        kept = request.environ[_FRAME] = (whose, _frame())
-    return kept[1]
+    cache_key = (locale.language(), get_actor_or_none())
+    cached: tuple[object, dict[str, Any]] | None = request.environ.get(_FRAME)
+    if cached is None or cached[0] != cache_key:
+        cached = request.environ[_FRAME] = (cache_key, _frame())
+    return cached[1]
 
 
 def _frame() -> dict[str, Any]:
     """Build the variables that the base template needs."""
     from micro_projects.front.frame import frame
 
-    me = get_actor_or_none()
+    actor = get_actor_or_none()
     settings = current_app.extensions["settings"]
     return {
         "csp_nonce": security.nonce,
         "static_url": static_url,
-        "me": me,
-        "signed_in": me is not None,
-        "held_back": me is not None and current_user.held_back,
+        "me": actor,
+        "signed_in": actor is not None,
+        "held_back": actor is not None and current_user.held_back,
         "in_wechat": wechat_browser.is_wechat(),
         "offers_wechat": bool(settings.wechat_app),
         "message_channels": settings.channels,

@@ -56,15 +56,15 @@ PACKAGES = {
 
 def package_of(module: str) -> str:
     """Return the short name of the innermost registered package that contains the dotted path `module`."""
-    inside = module.removeprefix("micro_projects.") + "."
-    return max((at, package) for package, at in PACKAGES.items() if inside.startswith(f"{at}."))[1]
+    relative = module.removeprefix("micro_projects.") + "."
+    return max((path, package) for package, path in PACKAGES.items() if relative.startswith(f"{path}."))[1]
 
 
 @cache  # the scheduler calls this on every pass, and failed module lookups are slow
 def modules(name: str) -> tuple[ModuleType, ...]:
     """Import and return the submodule `name` of every package that has one, lowest layer first."""
-    every = (f"micro_projects.{package}.{name}" for package in PACKAGES.values())
-    return tuple(import_module(full) for full in every if find_spec(full))
+    module_names = (f"micro_projects.{package}.{name}" for package in PACKAGES.values())
+    return tuple(import_module(full) for full in module_names if find_spec(full))
 
 
 def blueprints() -> Iterator[Blueprint]:
@@ -81,9 +81,9 @@ def load_models() -> None:
 
 def _import_all(pattern: str) -> None:
     """Import every module of the application whose file name matches the glob `pattern`."""
-    here = Path(__file__).parent
-    for path in sorted(here.rglob(pattern)):
-        import_module(".".join(("micro_projects", *path.relative_to(here).with_suffix("").parts)))
+    root = Path(__file__).parent
+    for path in sorted(root.rglob(pattern)):
+        import_module(".".join(("micro_projects", *path.relative_to(root).with_suffix("").parts)))
 
 
 def connect() -> None:

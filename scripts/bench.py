@@ -121,12 +121,14 @@ def main(wanted: list[str]) -> int:
 def _known(text: str) -> dict[str, str]:
     """Split the existing output into sections, keyed by benchmark name."""
     sections = (f"## {section.strip()}" for section in text.split("\n## ")[1:])
-    return {found[1]: one for one in sections if (found := re.search(r"^\*(\w+)\.py\b", one, re.MULTILINE))}
+    return {
+        found[1]: body for body in sections if (found := re.search(r"^\*(\w+)\.py\b", body, re.MULTILINE))
+    }
 
 
 def _section(path: Path, played: Path, given: tuple[str, ...]) -> tuple[list[str], int]:
     """Run one benchmark in a subprocess; return its Markdown heading and output, and its exit code."""
-    told = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
+    docstring = ast.get_docstring(ast.parse(path.read_text(encoding="utf-8"))) or path.stem
     print(f"{path.stem} …", flush=True)
     paths = os.pathsep.join(map(str, (ROOT, FOLDER, ROOT / "tests")))
     began = perf_counter()
@@ -138,9 +140,9 @@ def _section(path: Path, played: Path, given: tuple[str, ...]) -> tuple[list[str
         text=True,
         check=False,
     )
-    said = run.stdout + (f"\nCrashed with exit code {run.returncode}." if run.returncode else "")
-    print(f"\n== {path.stem}, {perf_counter() - began:.0f} s\n{said}", flush=True)
-    return [f"## {told.splitlines()[0]}", said.strip()], run.returncode
+    output = run.stdout + (f"\nCrashed with exit code {run.returncode}." if run.returncode else "")
+    print(f"\n== {path.stem}, {perf_counter() - began:.0f} s\n{output}", flush=True)
+    return [f"## {docstring.splitlines()[0]}", output.strip()], run.returncode
 
 
 def one(played: Path, path: str) -> None:
@@ -149,19 +151,19 @@ def one(played: Path, path: str) -> None:
 
     make, remove = rundir.make, rundir.remove
 
-    def furnished(*, on_disk: bool = False) -> Path:
+    def make_prefilled(*, on_disk: bool = False) -> Path:
         """Create a run folder prefilled with the shared seeded data."""
         folder = make(on_disk=on_disk)
         _copy(played.iterdir(), folder)
         return folder
 
-    def cleared(folder: Path) -> None:
+    def save_and_remove(folder: Path) -> None:
         """Save newly seeded data for later benchmarks, then remove the run folder."""
         if any(not (played / done.name).exists() for done in folder.glob("sqlite-template_*.done")):
             _copy((found for pattern in PLAYED for found in folder.glob(pattern)), played)
         remove(folder)
 
-    rundir.make, rundir.remove = furnished, cleared
+    rundir.make, rundir.remove = make_prefilled, save_and_remove
     runpy.run_path(path, run_name="__main__")
 
 

@@ -57,25 +57,25 @@ def english() -> dict[str, str]:
     """Return the English translation of every message that has no context, by message id."""
     from babel.messages.pofile import read_po
 
-    said: dict[str, str] = {}
+    translations: dict[str, str] = {}
     for path in sorted((ROOT / "micro_projects/translations/en").rglob("*.po")):
         with path.open("rb") as file:
             plain = (m for m in read_po(file) if m.id and isinstance(m.id, str) and not m.context)
-            said |= {str(m.id): str(m.string) for m in plain}
-    return said
+            translations |= {str(m.id): str(m.string) for m in plain}
+    return translations
 
 
 def pages() -> dict[Path, str]:
     """Return the generated Markdown by path: the index and one page per package."""
     from micro_projects.registry import modules, package_of
 
-    said, made, index = english(), {}, HEAD
+    translations, generated, index = english(), {}, HEAD
     for module in modules("disclosures"):
         name = package_of(module.__name__)
         index += f"| [{name}](disclosures/{name}.md) | {len(module.KINDS)} |\n"
         head = f"# Disclosures: {name}\n\nSee [how to read this page](../disclosures.md).\n\n"
-        made[REFERENCE / f"disclosures/{name}.md"] = head + "".join(entries(module.KINDS, said))
-    return {REFERENCE / "disclosures.md": index + FOOT, **made}
+        generated[REFERENCE / f"disclosures/{name}.md"] = head + "".join(entries(module.KINDS, translations))
+    return {REFERENCE / "disclosures.md": index + FOOT, **generated}
 
 
 def entries(kinds: Iterable[DisclosureKind], said: Mapping[str, str]) -> Iterator[str]:
@@ -91,15 +91,15 @@ def schemas() -> dict[Path, str]:
     """Return, by path, the JSON schemas that contain proposal text, updated to include every text field."""
     from micro_projects.proposals.proposal.text_fields import SAID
 
-    english_, made = english(), {}
+    english_, generated = english(), {}
     for path in sorted((DOCS / "schemas").glob("*.json")):
         schema = json.loads(path.read_text(encoding="utf-8"))
-        for known in texts(schema):
+        for properties in texts(schema):
             for name, about in SAID.items():
                 title = f"{about.label} / {english_.get(about.label, '')}"
-                known.setdefault(name, {"title": title, "$ref": "#/$defs/own"})
-            made[path] = json.dumps(schema, indent=2, ensure_ascii=False) + "\n"
-    return made
+                properties.setdefault(name, {"title": title, "$ref": "#/$defs/own"})
+            generated[path] = json.dumps(schema, indent=2, ensure_ascii=False) + "\n"
+    return generated
 
 
 def texts(schema: Any) -> Iterator[dict[str, Any]]:

@@ -53,8 +53,8 @@ def _make_venv(interpreter: Path) -> None:
         return
     print("Making .venv …", flush=True)
     shutil.rmtree(VENV, ignore_errors=True)
-    made = subprocess.run([interpreter, "-m", "venv", VENV], check=False)
-    if made.returncode:
+    result = subprocess.run([interpreter, "-m", "venv", VENV], check=False)
+    if result.returncode:
         shutil.rmtree(VENV, ignore_errors=True)
         sys.exit("This Python cannot make a virtual environment. On Debian: apt-get install python3-venv")
 

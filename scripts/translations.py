@@ -71,13 +71,17 @@ def in_code(root: Path = ROOT) -> dict[tuple[str | None, str], Found]:
     """Extract every message id from the code and templates, keyed by (context, id)."""
     found: dict[tuple[str | None, str], Found] = {}
     for path, method, options in _sources(root):
-        for line, said, _, context in extract_from_file(method, path, keywords=KEYWORDS, options=options):
-            singular, plural = (said[0], said[1]) if isinstance(said, tuple) else (said, None)
+        for line, extracted, _, context in extract_from_file(
+            method, path, keywords=KEYWORDS, options=options
+        ):
+            singular, plural = (
+                (extracted[0], extracted[1]) if isinstance(extracted, tuple) else (extracted, None)
+            )
             if not singular:
                 continue
-            one = found.setdefault((context, singular), Found(context, singular, plural))
-            one.plural = one.plural or plural
-            one.places.append(f"{path.relative_to(root)}:{line}")
+            message = found.setdefault((context, singular), Found(context, singular, plural))
+            message.plural = message.plural or plural
+            message.places.append(f"{path.relative_to(root)}:{line}")
     return found
 
 
@@ -116,9 +120,11 @@ def faults(root: Path = ROOT) -> list[str]:
             files = ", ".join(sorted({f for f, _ in entries}))
             wrong.append(f"{files}: two different English texts: {_short(key[1])}")
     wrong += [
-        f"{one.places[0]}: no English: {_short(one.id)}" for one in code.values() if one.key not in english
+        f"{message.places[0]}: no English: {_short(message.id)}"
+        for message in code.values()
+        if message.key not in english
     ]
-    ids = {one.id for one in code.values()} | {one.plural for one in code.values()}
+    ids = {message.id for message in code.values()} | {message.plural for message in code.values()}
     wrong += _run_together(root, {key[1]: str(entries[0][1].string) for key, entries in english.items()})
     return sorted(wrong) + sorted(_bare_in_templates(root, ids)) + sorted(_bare_in_code(root, ids))
 
@@ -170,10 +176,10 @@ def _bare_in_templates(root: Path, ids: set[str | None]) -> Iterator[str]:
             if CHINESE.search(line):
                 yield f"{where}:{number}: Chinese outside _(): {_short(line.strip())}"
         for match in EXPRESSION.finditer(re.sub(r"\{#.*?#\}", blank, text, flags=re.S)):
-            for said in STRING.findall(match[0]):
-                words = said[0] or said[1]
-                if CHINESE.search(words) and words not in ids and words != "中文":
-                    yield f"{where}: Chinese outside _(): {_short(words)}"
+            for groups in STRING.findall(match[0]):
+                literal = groups[0] or groups[1]
+                if CHINESE.search(literal) and literal not in ids and literal != "中文":
+                    yield f"{where}: Chinese outside _(): {_short(literal)}"
 
 
 OWN_WORDS = {"demo", "verifying", "witnessing", "reading.py", "validate_import.py"}
@@ -188,13 +194,15 @@ def _bare_in_code(root: Path, ids: set[str | None]) -> Iterator[str]:
         source = path.read_text(encoding="utf-8")
         lines = source.splitlines()
         tree = ast.parse(source)
-        spoken = set()  # nodes to skip, such as docstrings
+        exempt = set()  # nodes to skip, such as docstrings
         for node in ast.walk(tree):
             if isinstance(node, ast.Expr):
-                spoken.add(id(node.value))
+                exempt.add(id(node.value))
             elif isinstance(node, ast.Call) and isinstance(node.func, ast.Name) and node.func.id == "Column":
-                spoken |= {id(one) for one in ast.walk(node)}  # import column headings are never translated
-            elif isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in spoken:
+                exempt |= {
+                    id(child) for child in ast.walk(node)
+                }  # import column headings are never translated
+            elif isinstance(node, ast.Constant) and isinstance(node.value, str) and id(node) not in exempt:
                 kept = UNTRANSLATED in lines[(node.end_lineno or node.lineno) - 1]
                 if SENTENCE.search(node.value) and node.value not in ids and not kept:
                     yield f"{path.relative_to(root)}:{node.lineno}: Chinese outside _(): {_short(node.value)}"
@@ -205,15 +213,15 @@ def missing(root: Path = ROOT) -> str:
     known = {(entry.context, _ids(entry)[0]): file for file, entry in in_english(root)}
     found = in_code(root)
     beside: dict[Path, Counter[Path]] = defaultdict(Counter)
-    for one in found.values():
-        for place in one.places if one.key in known else ():
+    for message in found.values():
+        for place in message.places if message.key in known else ():
             source = Path(place.rpartition(":")[0])
             for above in (source, *source.parents):
-                beside[above][known[one.key]] += 1
+                beside[above][known[message.key]] += 1
     per_file: dict[Path, list[Found]] = defaultdict(list)
-    for one in found.values():
-        if one.needs_english and one.key not in known:
-            per_file[_home(Path(one.places[0].rpartition(":")[0]), beside)].append(one)
+    for message in found.values():
+        if message.needs_english and message.key not in known:
+            per_file[_home(Path(message.places[0].rpartition(":")[0]), beside)].append(message)
     return "\n".join(
         f"# ---- paste into {file}\n\n" + "\n".join(map(_stanza, entries))
         for file, entries in sorted(per_file.items())
@@ -222,18 +230,18 @@ def missing(root: Path = ROOT) -> str:
 
 def _home(source: Path, beside: dict[Path, Counter[Path]]) -> Path:
     """Return the .po file that holds most translations of a source file or, for a new file, of its folder."""
-    near = next((one for one in (source, *source.parents) if one in beside), None)
+    near = next((path for path in (source, *source.parents) if path in beside), None)
     return beside[near].most_common(1)[0][0] if near else Path("micro_projects/translations/en")
 
 
-def _stanza(one: Found) -> str:
+def _stanza(message: Found) -> str:
     """Format an untranslated .po entry for a message."""
-    lines = [f"#: {place}" for place in one.places[:3]]
-    lines += ["#, python-format"] if PLACE.search(one.id) else []
-    lines += [f"msgctxt {_quoted(one.context)}"] if one.context else []
-    lines.append(f"msgid {_quoted(one.id)}")
-    if one.plural:
-        lines += [f"msgid_plural {_quoted(one.plural)}", 'msgstr[0] ""', 'msgstr[1] ""']
+    lines = [f"#: {place}" for place in message.places[:3]]
+    lines += ["#, python-format"] if PLACE.search(message.id) else []
+    lines += [f"msgctxt {_quoted(message.context)}"] if message.context else []
+    lines.append(f"msgid {_quoted(message.id)}")
+    if message.plural:
+        lines += [f"msgid_plural {_quoted(message.plural)}", 'msgstr[0] ""', 'msgstr[1] ""']
     else:
         lines.append('msgstr ""')
     return "\n".join(lines) + "\n"

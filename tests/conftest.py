@@ -304,9 +304,9 @@ def databases(run_folder: Path) -> Iterator[Databases]:
     """A factory for fresh databases, which are dropped after the test."""
     from support.databases import Databases
 
-    made = Databases(run_folder)
-    yield made
-    made.drop_all()
+    factory = Databases(run_folder)
+    yield factory
+    factory.drop_all()
 
 
 @pytest.fixture
@@ -387,15 +387,15 @@ def app(
     from support.kept import Stand
 
     served = "listening" in request.fixturenames  # the port becomes part of its settings
-    made = application.new(settings, clock) if served else application.moved(settings, clock)
+    flask_app = application.new(settings, clock) if served else application.moved(settings, clock)
     if not served:
-        Stand.current = Stand(made, clock, databases, monkeypatch)
-    made.extensions[sole_community.KEY] = sole_community.IN_DISTRICT  # keeps query counts steady
-    made.testing = True
-    made.test_client_class = Client
-    yield made
+        Stand.current = Stand(flask_app, clock, databases, monkeypatch)
+    flask_app.extensions[sole_community.KEY] = sole_community.IN_DISTRICT  # keeps query counts steady
+    flask_app.testing = True
+    flask_app.test_client_class = Client
+    yield flask_app
     Stand.current = None
-    with made.app_context():
+    with flask_app.app_context():
         db.session.remove()
         for engine in db.engines.values():
             engine.dispose()
@@ -413,9 +413,9 @@ def client(app: Flask) -> Client:
     """A test client that checks the HTML of every response."""
     from support.client import Client
 
-    made = app.test_client()
-    assert isinstance(made, Client)
-    return made
+    test_client = app.test_client()
+    assert isinstance(test_client, Client)
+    return test_client
 
 
 _FOUNDED: dict[str, Founded] = {}

@@ -16,9 +16,9 @@ pytestmark = pytest.mark.founded
 
 @pytest.fixture
 def stage(app, founded, clock):
-    made = Stage(app, clock, lambda: browser(app), PASSWORD, lambda line: None)
-    yield made
-    made.close()
+    demo_stage = Stage(app, clock, lambda: browser(app), PASSWORD, lambda line: None)
+    yield demo_stage
+    demo_stage.close()
 
 
 def test_a_proposal_becomes_a_paid_project(app, stage):

@@ -96,5 +96,5 @@ def _replay(row: ApiRequest, fingerprint: bytes) -> str:
 
 def _delete_expired(now: datetime) -> None:
     """Delete some old rows; few enough to keep the write lock short."""
-    old = select(ApiRequest.key_hash).where(ApiRequest.at < now - KEPT).limit(FORGOTTEN)
-    db.session.execute(delete(ApiRequest).where(ApiRequest.key_hash.in_(old)))
+    expired_keys = select(ApiRequest.key_hash).where(ApiRequest.at < now - KEPT).limit(FORGOTTEN)
+    db.session.execute(delete(ApiRequest).where(ApiRequest.key_hash.in_(expired_keys)))

@@ -51,4 +51,9 @@ def build_document(base_url: str) -> dict[str, Any]:
 def list_operations(document: dict[str, Any]) -> list[tuple[str, str, dict[str, Any]]]:
     """Return (method, path, operation) for each operation, ordered by path."""
     paths = sorted(document["paths"].items())
-    return [(m.upper(), path, item[m]) for path, item in paths for m in ("get", "post") if m in item]
+    return [
+        (method.upper(), path, item[method])
+        for path, item in paths
+        for method in ("get", "post")
+        if method in item
+    ]

@@ -69,7 +69,7 @@ class ApprovalTable(ProposalTable):
     def load_details(self, proposals: Sequence[Proposal]) -> None:
         """Load the assessed prices, and which proposals have cleared the notice of the result."""
         ids = [proposal.id for proposal in proposals]
-        self.prices = {proposal_id: given.price for proposal_id, given in in_force(ids).items()}
+        self.prices = {proposal_id: opinions.price for proposal_id, opinions in in_force(ids).items()}
         cleared = select(Proposal.id).where(Proposal.id.in_(ids), d3_let_go().is_not(None))
         self.cleared = set(db.session.scalars(cleared))
 

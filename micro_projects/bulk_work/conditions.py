@@ -52,7 +52,10 @@ class DocumentForm(Form):
     party = SelectField(
         _l("单位类别"),
         [Optional()],
-        choices=build_choices({k: v for k, v in rules.PARTIES.items() if k != "none"}, N_("请选择")),
+        choices=build_choices(
+            {party_code: label for party_code, label in rules.PARTIES.items() if party_code != "none"},
+            N_("请选择"),
+        ),
     )
     who = StringField(_l("单位名称"), [at_most(80), reject_personal_numbers])
     signed_by = StringField(_l("签字人"), [at_most(80)])
@@ -178,10 +181,13 @@ class ConditionTable(ProposalTable):
 
     def _build_promise(self, kind: str, form: RowForm, now: datetime) -> actions.Promise:
         """Combine a row's fields with the shared ones, and attach the signed document."""
-        own, shared = form[f"{kind}_document"].form, self.documents[kind]
+        row_document, shared = form[f"{kind}_document"].form, self.documents[kind]
         # Another organisation never inherits the shared signature or document.
-        inherits = own.who.data in (None, "", shared.who.data)
-        fields = {f.short_name: shared[f.short_name] if inherits and not f.data else f for f in own}
+        inherits = row_document.who.data in (None, "", shared.who.data)
+        fields = {
+            field.short_name: shared[field.short_name] if inherits and not field.data else field
+            for field in row_document
+        }
         require(fields["party"].data and fields["who"].data, ISSUER_NEEDED)
         note = form[f"{kind}_note"].data or ""
         return actions.Promise(

@@ -45,7 +45,11 @@ def list_batch_links(actor: Actor | None, cycle: Cycle) -> list[tuple[str, str]]
 def list_task_links(actor: Actor, tasks: Sequence[DeskItem]) -> list[tuple[str, str]]:
     """Return (label, URL) of each table that covers several of the actor's tasks, in at most one query."""
     steps = {table.record_endpoint: step for step, table in TABLES.items()}
-    covered = [(steps[t.endpoint], t.args["code"]) for t in tasks if t.endpoint in steps and not t.waits]
+    covered = [
+        (steps[task.endpoint], task.args["code"])
+        for task in tasks
+        if task.endpoint in steps and not task.waits
+    ]
     if len(covered) < 2:
         return []
     batches = _find_batches([code for _step, code in covered])

@@ -79,11 +79,11 @@ class OpinionTable(ProposalTable):
 
     def list_missing(self, proposal: Proposal) -> set[str]:
         """Return the kinds of opinion that the proposal lacks and the user may give now."""
-        given = self.given.get(proposal.id) or queries.InForce(proposal.version)
-        if may_speak(proposal.state) and self.is_officer and given.assessed is None:
-            return rules.KINDS.keys() - given.of.keys()
+        opinions = self.given.get(proposal.id) or queries.InForce(proposal.version)
+        if may_speak(proposal.state) and self.is_officer and opinions.assessed is None:
+            return rules.KINDS.keys() - opinions.of.keys()
         return (
-            {"legality"} - given.of.keys()
+            {"legality"} - opinions.of.keys()
             if may_speak(proposal.state) or proposal.state == "advanced"
             else set()
         )
@@ -118,14 +118,14 @@ class OpinionTable(ProposalTable):
         file_id = self.attach(self.shared.document, N_("专业意见"), now, public=True)
         for kind, favourable in verdicts.items():
             # Beside a negative opinion, the row's explanation is about that one only.
-            own = data["explanation"] if not favourable or all(verdicts.values()) else ""
-            given = Given(
+            row_explanation = data["explanation"] if not favourable or all(verdicts.values()) else ""
+            opinion = Given(
                 kind,
                 favourable,
-                own or (favourable and shared["explanation"]) or "",
+                row_explanation or (favourable and shared["explanation"]) or "",
                 shared.get("capacity", "counsel"),
                 shared.get("given_by") or "",
                 form["items"].items if kind == "price" else (),
                 [file_id] if file_id else [],
             )
-            give_opinion(self.by, record, given, now)
+            give_opinion(self.by, record, opinion, now)

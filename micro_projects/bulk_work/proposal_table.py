@@ -29,7 +29,7 @@ class ProposalTable(BulkTable[Proposal]):
         """Return the batch's submitted proposals."""
         proposals = queries.of_cycle(self.cycle.id)
         impartial = select(Proposal.id).where(
-            Proposal.id.in_(p.id for p in proposals), apart_from(self.by.id)
+            Proposal.id.in_(candidate.id for candidate in proposals), apart_from(self.by.id)
         )
         self.impartial = set(db.session.scalars(impartial))
         self.load_details(proposals)

@@ -76,7 +76,7 @@ class ScreeningTable(ProposalTable):
 
     def load_details(self, proposals: Sequence[Proposal]) -> None:
         """Load the grounds for refusal that community staff have noted."""
-        query = select(Screening).where(Screening.proposal_id.in_(p.id for p in proposals))
+        query = select(Screening).where(Screening.proposal_id.in_(proposal.id for proposal in proposals))
         self.noted_grounds = {row.proposal_id: row.prepared_ground for row in db.session.scalars(query)}
 
     def is_waiting(self, record: Proposal) -> bool:
@@ -91,8 +91,8 @@ class ScreeningTable(ProposalTable):
     def build_form(self, proposal: Proposal) -> RowForm:
         """Ask for what the author left open, and for feasibility and price where they are part of screening."""
         form, open_fields = ScreeningRow(prefix=proposal.code), list_open_fields(proposal)
-        pack = self.cycle.pack
-        may_be_small = pack.procedure == "simplified" and proposal.estimate.fen <= pack.simplified_limit
+        ruleset = self.cycle.pack
+        may_be_small = ruleset.procedure == "simplified" and proposal.estimate.fen <= ruleset.simplified_limit
         wanted = {
             "kind": "kind" in open_fields,
             "estimate": "estimate" in open_fields,

@@ -164,10 +164,10 @@ class BulkTable(ABC, Generic[Record]):
     def save(self, now: datetime) -> None:
         """Save the ticked rows. If any is refused, try the rest to name them all, then raise to roll back."""
         for row in self.selected:
-            shown, current = row.form.version.data, self.get_version(row.record)
-            row.form.version.data = current  # once told of a change, the user can submit again
+            submitted_version, current_version = row.form.version.data, self.get_version(row.record)
+            row.form.version.data = current_version  # once told of a change, the user can submit again
             try:
-                require(shown == current, CHANGED)
+                require(submitted_version == current_version, CHANGED)
                 self.save_row(row.record, row.form, now)
             except Refused as refused:
                 row.refusal = format_refusal(refused)
@@ -176,8 +176,8 @@ class BulkTable(ABC, Generic[Record]):
     def attach(self, field: UploadField, title: str, now: datetime, *, public: bool) -> int | None:
         """File an upload under the batch, once however many rows use it; return its id, or None without one."""
         if field.prepared is not None and field.name not in self._file_ids:
-            where = self.cycle.ref, self.cycle.place_id, self.cycle.path
-            file = attach_file(self.by, field.prepared, *where, title, now, public=public)
+            owner = self.cycle.ref, self.cycle.place_id, self.cycle.path
+            file = attach_file(self.by, field.prepared, *owner, title, now, public=public)
             self._file_ids[field.name] = file.id
         return self._file_ids.get(field.name)
 
@@ -190,10 +190,13 @@ class BulkTable(ABC, Generic[Record]):
         """Return each error as (the id of its element, the parts of its message)."""
         errors: list[tuple[str, list[object]]] = []
         for heading, form in self.sections.items():
-            for outer in form:
-                where = [heading, outer.label.text] if isinstance(outer, FormField) else [heading]
+            for outer_field in form:
+                label_parts = (
+                    [heading, outer_field.label.text] if isinstance(outer_field, FormField) else [heading]
+                )
                 errors += [
-                    (field.id, [*where, field.label.text, error]) for field, error in mistakes([outer])
+                    (field.id, [*label_parts, field.label.text, error])
+                    for field, error in mistakes([outer_field])
                 ]
         for row in self.rows:
             name = f"{row.code} {row.title}"

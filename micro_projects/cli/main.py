@@ -47,12 +47,12 @@ class Unreadable(NotDone):
 @contextmanager
 def _loading() -> Iterator[None]:
     """Pause garbage collection during imports, then freeze the imported objects; saves a tenth of startup time."""
-    modules = len(sys.modules)
+    module_count = len(sys.modules)
     gc.disable()
     try:
         yield
         # freeze only after new imports, or repeated in-process commands would leak
-        if len(sys.modules) > modules:
+        if len(sys.modules) > module_count:
             gc.freeze()
     finally:
         gc.enable()
@@ -73,19 +73,19 @@ def application() -> Iterator[Flask]:
 
             app = create_app(from_environment())
     # OSError: an unreadable data directory or key is a configuration error too
-    except (WrongSetting, OSError) as wrong:
-        raise Stopped(re.sub(r"^\[Errno \d+\] ", "", str(wrong))) from wrong
+    except (WrongSetting, OSError) as setting_error:
+        raise Stopped(re.sub(r"^\[Errno \d+\] ", "", str(setting_error))) from setting_error
     with app.app_context():
         try:
             yield app
         except Refused as refused:
-            kind = Unreadable if refused.refusal.status == 422 else NotDone
-            raise kind(format_refusal(refused)) from refused
-        except WrongSetting as wrong:
-            raise Stopped(str(wrong)) from wrong
+            error_class = Unreadable if refused.refusal.status == 422 else NotDone
+            raise error_class(format_refusal(refused)) from refused
+        except WrongSetting as setting_error:
+            raise Stopped(str(setting_error)) from setting_error
         except Exception as error:
-            if stopped := cause(error):
-                raise NotDone(format_refusal(stopped)) from error
+            if known_refusal := cause(error):
+                raise NotDone(format_refusal(known_refusal)) from error
             raise
 
 
@@ -176,20 +176,20 @@ def tick(until: str | None) -> None:
         at = _instant(until) if until else None
         require_own_key()  # with the wrong data directory, a round's key would be publicly reported as lost
         rehearsal.resume(app)
-        own_clock = app.extensions["clock"]
+        configured_clock = app.extensions["clock"]
         if at:
             from micro_projects.demo.filling import skip_to
 
             skip_to(app, at)
             app.extensions["clock"] = ManualClock(at)
             if measure_clock_jump(app) is not None:  # once served, jobs only run at the machine's time
-                raise NotDone(f"no jobs were run. {_describe_unmoved_clock(own_clock.now())}")
+                raise NotDone(f"no jobs were run. {_describe_unmoved_clock(configured_clock.now())}")
         try:
             click.echo(f"{tick(app) if until else by_hand(app)} done")
-        except Unasked as kind:
-            raise NotDone(_describe_failed_job(kind)) from kind
-    if at and not isinstance(own_clock, KeptClock):
-        note = f"ran the jobs due by {_format_time(at)}. {_describe_unmoved_clock(own_clock.now())}"
+        except Unasked as error:
+            raise NotDone(_describe_failed_job(error)) from error
+    if at and not isinstance(configured_clock, KeptClock):
+        note = f"ran the jobs due by {_format_time(at)}. {_describe_unmoved_clock(configured_clock.now())}"
         click.echo(note, err=True)  # programs read standard output
 
 
@@ -216,13 +216,13 @@ def rehearse(to: str | None, days: int | None, yes: bool) -> None:
         raise click.UsageError("give either --to TIME or --days N")
     at = _instant(to, ZONE) if to else None
     with application() as app:
-        moving = rehearsal.require_movable_clock(app)
+        movable_clock = rehearsal.require_movable_clock(app)
         startup.check_database()
         if not (schema.is_newest(db.engine) and is_founded()):
             raise NotDone("no district is set up here; check MICRO_PROJECTS_HOME, or run micro-projects init")
         require_own_key()
         rehearsal.resume(app)
-        start = moving.now()
+        start = movable_clock.now()
         end = at or start + timedelta(days=days or 0)
         if not start < end <= start + timedelta(days=rehearsal.MOST_DAYS):
             raise NotDone(
@@ -231,24 +231,24 @@ def rehearse(to: str | None, days: int | None, yes: bool) -> None:
             )
         if channels := ", ".join(sorted(app.extensions["settings"].channels)):
             click.echo(f"real messages are sent during this rehearsal ({channels})", err=True)
-        if not (yes or is_rehearsal(moving)):
+        if not (yes or is_rehearsal(movable_clock)):
             click.confirm(
                 f"The data of {app.extensions['settings'].home} becomes a rehearsal and can never be used in "
                 f"production. Move its clock to {_format_time(end)}?",
                 abort=True,
             )
-        done = 0
+        job_count = 0
         sign_after(app)  # an entry left unsigned across a move would look like a signer failure
         for stop in rehearsal.list_stops(start, end):
-            rehearsal.move_clock(moving, stop)
+            rehearsal.move_clock(movable_clock, stop)
             try:
-                done += tick(app)
-            except Unasked as kind:
-                raise NotDone(f"stopped at {_format_time(stop)}: {_describe_failed_job(kind)}") from kind
+                job_count += tick(app)
+            except Unasked as error:
+                raise NotDone(f"stopped at {_format_time(stop)}: {_describe_failed_job(error)}") from error
             finally:
                 sign_after(app)
             make_due(app)
-    click.echo(f"the rehearsal time is {_format_time(moving.now())}; scheduled jobs run: {done}")
+    click.echo(f"the rehearsal time is {_format_time(movable_clock.now())}; scheduled jobs run: {job_count}")
 
 
 @cli.command()
@@ -265,13 +265,13 @@ def clock(right: bool) -> None:
         at, steady = app.extensions["clock"].now(), app.extensions.get("steady")
         if right and steady:
             steady.note(read_unmoved_time(app.extensions["clock"]))
-        by = measure_clock_jump(app)
+        jump = measure_clock_jump(app)
     click.echo(f"{at.astimezone(ZONE):%Y-%m-%d %H:%M:%S} ({ZONE})")
     if is_rehearsal(app.extensions["clock"]):
         click.echo("this is a rehearsal: the clock was moved by micro-projects rehearse")
-    if by is not None:
+    if jump is not None:
         raise NotDone(
-            f"it leapt by {round(by.total_seconds())} seconds, so nothing is done. Compare it with a clock you trust. "
+            f"it leapt by {round(jump.total_seconds())} seconds, so nothing is done. Compare it with a clock you trust. "
             "Wrong: put it right (timedatectl), and everything goes on by itself. Right: micro-projects clock --right"
         )
 
@@ -286,7 +286,7 @@ def doctor(as_json: bool, files: bool = False) -> None:
     with application() as app:
         findings = examine(app, files=files)
     if as_json:
-        click.echo(json.dumps([f._asdict() for f in findings], ensure_ascii=False, indent=1))
+        click.echo(json.dumps([item._asdict() for item in findings], ensure_ascii=False, indent=1))
     else:
         for finding in findings:
             click.echo(f"{finding.check}: {finding.what}")
@@ -321,19 +321,21 @@ def read_file(
     from micro_projects.web.import_choices import parse_flags
 
     try:
-        first, last = (Money.parse(typed) if typed else None for typed in (opening, closing))
-    except Refused as wrong:
-        raise click.UsageError("--opening and --closing are amounts like 12000.50") from wrong
+        opening_balance, closing_balance = (
+            Money.parse(text) if text else None for text in (opening, closing)
+        )
+    except Refused as error:
+        raise click.UsageError("--opening and --closing are amounts like 12000.50") from error
     choices = parse_flags(TABLES.get(kind, Table(())), columns)
-    found = answer(kind, file.read(LARGEST + 1), Asked(first, last, account, choices))
+    result = answer(kind, file.read(LARGEST + 1), Asked(opening_balance, closing_balance, account, choices))
     if as_json:
-        click.echo(found.as_json())
+        click.echo(result.as_json())
     else:
-        for row in found.rows:
+        for row in result.rows:
             click.echo("\t".join(f"{heading} {value}" for heading, value in row.items() if value))
-        for said in (*found.notes, *found.format_errors()):
-            click.echo(said, err=True)
-    sys.exit(1 if found.faults else 0)
+        for message in (*result.notes, *result.format_errors()):
+            click.echo(message, err=True)
+    sys.exit(1 if result.faults else 0)
 
 
 @cli.command()
@@ -396,12 +398,12 @@ def restore(path: Path) -> None:
     with application() as app:
         startup.check_database()
         startup.check_storage(app)
-        begun = run(app, path)
+        new_log = run(app, path)
         say_damaged(storage.store())
         say_lost()
         say_newer(path)
         startup.check_key()
-        say_restored(app, begun)
+        say_restored(app, new_log)
 
 
 @cli.command()
@@ -415,9 +417,9 @@ def move(url: str) -> None:
     from micro_projects.ops.sqlite_to_postgresql import move as run
 
     with application():
-        proved = run(db.engine, url or click.prompt("postgresql+psycopg://…", hide_input=True))
-    for one in proved:
-        click.echo(f"{one.what:<34} {one.many:>10}  {one.value}")
+        comparisons = run(db.engine, url or click.prompt("postgresql+psycopg://…", hide_input=True))
+    for comparison in comparisons:
+        click.echo(f"{comparison.what:<34} {comparison.many:>10}  {comparison.value}")
     click.echo("equal on both sides, and moved. Nothing is written to the old database any more.")
     click.echo("next: set MICRO_PROJECTS_DATABASE_URL to the new address and restart the program")
 
@@ -456,10 +458,10 @@ def _describe_unmoved_clock(now: datetime) -> str:
     )
 
 
-def _describe_failed_job(kind: Exception) -> str:
+def _describe_failed_job(error: Exception) -> str:
     """Return one line about a scheduled job that could not list its due items."""
-    why = " ".join(f"{type(kind.__cause__).__name__} {kind.__cause__}".split())
-    return f"{kind} could not say what is due; all other work is done: {why}"
+    reason = " ".join(f"{type(error.__cause__).__name__} {error.__cause__}".split())
+    return f"{error} could not say what is due; all other work is done: {reason}"
 
 
 def _format_time(at: datetime) -> str:
@@ -469,20 +471,20 @@ def _format_time(at: datetime) -> str:
     return f"{at.astimezone(ZONE):%Y-%m-%d %H:%M} ({ZONE})"
 
 
-def _instant(typed: str, zone: tzinfo | None = None) -> datetime:
+def _instant(text: str, zone: tzinfo | None = None) -> datetime:
     """Parse the ISO time given to a command-line option; `zone` applies if it names none.
 
     Raises `click.UsageError` if it is invalid, has no zone or is outside 1900-2299.
     """
     try:
-        at = datetime.fromisoformat(typed)
-    except ValueError as wrong:
-        raise click.UsageError(f"{typed} is no time; give 2026-03-02T09:00+08:00") from wrong
+        at = datetime.fromisoformat(text)
+    except ValueError as error:
+        raise click.UsageError(f"{text} is no time; give 2026-03-02T09:00+08:00") from error
     at = at.replace(tzinfo=at.tzinfo or zone)
     if at.tzinfo is None:
         raise click.UsageError("the time needs its zone, as in 2026-03-02T09:00+08:00")
     if not 1900 <= at.year < 2300:
-        raise click.UsageError(f"{typed} is too far off; give a year from 1900 to 2299")
+        raise click.UsageError(f"{text} is too far off; give a year from 1900 to 2299")
     return at
 
 
@@ -495,7 +497,7 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
     from functools import wraps
 
     @wraps(command)
-    def run(*args: Any, **kwargs: Any) -> Any:
+    def run_in_context(*args: Any, **kwargs: Any) -> Any:
         """Run the wrapped command in a request context, then sign the public log if requested; exit on `Refused`."""
         from micro_projects.disclosure.signing.signer import sign_after
         from micro_projects.kernel.refusal import Refused
@@ -503,15 +505,15 @@ def in_house(command: Callable[..., Any], *, signs: bool = True) -> Callable[...
 
         with application() as app, app.test_request_context():
             try:
-                answer = command(*args, **kwargs)
+                result = command(*args, **kwargs)
                 if signs:
                     sign_after(app)
-                return answer
+                return result
             except Refused as refused:
                 click.echo(format_refusal(refused), err=True)
                 sys.exit(2 if refused.refusal.status == 422 else 1)
 
-    return run
+    return run_in_context
 
 
 # Standalone commands parse their own arguments and are imported lazily, to keep startup fast.
@@ -562,12 +564,14 @@ def _wrapped(command: click.Command, signs: bool) -> click.Command:
     """Return a copy of a click command or group whose callbacks run inside the application and, if `signs`, sign
     the public log afterwards.
     """
-    made = copy(command)
-    if isinstance(made, click.Group):
-        made.commands = {name: _wrapped(sub, signs) for name, sub in made.commands.items()}
-    elif made.callback is not None:
-        made.callback = in_house(made.callback, signs=signs)
-    return made
+    wrapped = copy(command)
+    if isinstance(wrapped, click.Group):
+        wrapped.commands = {
+            name: _wrapped(subcommand, signs) for name, subcommand in wrapped.commands.items()
+        }
+    elif wrapped.callback is not None:
+        wrapped.callback = in_house(wrapped.callback, signs=signs)
+    return wrapped
 
 
 def set_library_defaults() -> None:

@@ -66,7 +66,7 @@ class Answer:
 
     def format_errors(self) -> list[str]:
         """Return the errors with identical ones grouped, followed by the flags that could settle them."""
-        return [*format_faults(Fault(one["row"], one["why"]) for one in self.faults), *self.flags]
+        return [*format_faults(Fault(fault["row"], fault["why"]) for fault in self.faults), *self.flags]
 
     def as_json(self) -> str:
         """Return the parsed import file's rows, notes and errors as indented JSON."""
@@ -84,32 +84,34 @@ def answer(kind: str, data: bytes, asked: Asked) -> Answer:
     A rejected file is returned as a single error, at row 0 if no line is known.
     """
     try:
-        found = KINDS[kind](data, asked)
+        result = KINDS[kind](data, asked)
     except Refused as refused:
-        why = "".join(_filled(part, refused.facts) for part in (refused.refusal.why, refused.refusal.next))
+        message = "".join(
+            _filled(part, refused.facts) for part in (refused.refusal.why, refused.refusal.next)
+        )
         questions = build_column_questions(TABLES[kind], refused, asked.choices) if kind in TABLES else None
         return Answer(
-            faults=[{"row": refused.facts.get("line", 0), "why": why}], flags=suggest_flags(questions)
+            faults=[{"row": refused.facts.get("line", 0), "why": message}], flags=suggest_flags(questions)
         )
-    if kind not in TABLES or not found.row_faults:
-        return found
-    questions = build_column_questions(TABLES[kind], Read([], [], []), asked.choices, found.row_faults)
-    return replace(found, flags=suggest_flags(questions, found.row_faults))
+    if kind not in TABLES or not result.row_faults:
+        return result
+    questions = build_column_questions(TABLES[kind], Read([], [], []), asked.choices, result.row_faults)
+    return replace(result, flags=suggest_flags(questions, result.row_faults))
 
 
-def _filled(why: str, facts: Mapping[str, Any]) -> str:
+def _filled(message: str, facts: Mapping[str, Any]) -> str:
     """Fill a message's placeholders with `facts`."""
-    return why % dict(facts) if "%(" in why else why
+    return message % dict(facts) if "%(" in message else message
 
 
 def _answer(rows: Sequence[dict[str, Any]], notes: Sequence[Note], faults: Sequence[Fault]) -> Answer:
     """Convert parsed rows, notes and faults to printable text."""
     return Answer(
         [{heading: _shown(value) for heading, value in row.items()} for row in rows],
-        [_filled(one.why, one.facts) for one in notes],
+        [_filled(note.why, note.facts) for note in notes],
         [
-            {"row": one.line, "why": _filled(one.why, one.facts)}
-            for one in sorted(faults, key=lambda fault: fault.line)
+            {"row": error.line, "why": _filled(error.why, error.facts)}
+            for error in sorted(faults, key=lambda fault: fault.line)
         ],
         row_faults=faults,
     )
@@ -124,74 +126,78 @@ def _shown(value: Any) -> str:
     return value.isoformat() if isinstance(value, date) else "" if value is None else str(value)
 
 
-def _by_heading(found: Read, table: Table) -> list[dict[str, Any]]:
+def _by_heading(parsed: Read, table: Table) -> list[dict[str, Any]]:
     """Return the parsed rows keyed by template heading."""
-    return [{c.heading: row.cells.get(c.key) for c in table.columns} for row in found.rows]
+    return [{column.heading: row.cells.get(column.key) for column in table.columns} for row in parsed.rows]
 
 
-def _roll(data: bytes, asked: Asked) -> Answer:
+def _roll(data: bytes, options: Asked) -> Answer:
     """Validate a resident roll file without importing it; return its rows (minors left out), notes and errors."""
-    found = read_table(read_workbook(data), asked.choices)
-    grids = {row.cells.get("grid", ""): 1 for row in found.rows}
-    lines, faults = roll_rules.read(found.rows, grids, datetime.now(ZONE).date())
+    parsed = read_table(read_workbook(data), options.choices)
+    grids = {row.cells.get("grid", ""): 1 for row in parsed.rows}
+    lines, faults = roll_rules.read(parsed.rows, grids, datetime.now(ZONE).date())
     faults += roll_rules.without_number(lines)
-    children = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
-    words = {"female": "女", "male": "男", **{band: word for word, band in _BANDS.items()}}
+    minor_lines = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
+    labels = {"female": "女", "male": "男", **{band: label for label, band in _BANDS.items()}}
     rows = [
-        {heading: words.get(str(value), value) for heading, value in cells.items()}
-        for row, cells in zip(found.rows, _by_heading(found, ROLL), strict=True)
-        if row.line not in children
+        {heading: labels.get(str(value), value) for heading, value in cells.items()}
+        for row, cells in zip(parsed.rows, _by_heading(parsed, ROLL), strict=True)
+        if row.line not in minor_lines
     ]
-    said = [Note(CHILDREN, {"rows": "、".join(map(str, sorted(children)))})] if children else []
-    wrong = [fault for fault in (*found.faults, *faults) if fault.line not in children]
-    return _answer(rows, [*found.notes, *said], wrong)
+    extra_notes = [Note(CHILDREN, {"rows": "、".join(map(str, sorted(minor_lines)))})] if minor_lines else []
+    adult_faults = [fault for fault in (*parsed.faults, *faults) if fault.line not in minor_lines]
+    return _answer(rows, [*parsed.notes, *extra_notes], adult_faults)
 
 
 _BANDS = {"18-34": "18_34", "35-49": "35_49", "50-64": "50_64", "65以上": "65_up"}
 
 
-def _accounts(data: bytes, asked: Asked) -> Answer:
+def _accounts(data: bytes, options: Asked) -> Answer:
     """Validate a staff file without importing it, accepting any area name; return its rows, notes and errors."""
-    found = read(read_workbook(data), account_file.TABLE, asked.choices)
-    places = {row.cells["place"]: 1 for row in found.rows}
-    _lines, faults = account_file.read(found.rows, places, frozenset())
-    return _answer(_by_heading(found, account_file.TABLE), found.notes, [*found.faults, *faults])
+    parsed = read(read_workbook(data), account_file.TABLE, options.choices)
+    places = {row.cells["place"]: 1 for row in parsed.rows}
+    _lines, faults = account_file.read(parsed.rows, places, frozenset())
+    return _answer(_by_heading(parsed, account_file.TABLE), parsed.notes, [*parsed.faults, *faults])
 
 
-def _calendar(data: bytes, asked: Asked) -> Answer:
+def _calendar(data: bytes, options: Asked) -> Answer:
     """Validate a working-day calendar file without importing it; return its days, notes and errors."""
-    found = read(read_workbook(data), calendar_file.CALENDAR, asked.choices)
-    days, faults = calendar_file.read(found.rows)
+    parsed = read(read_workbook(data), calendar_file.CALENDAR, options.choices)
+    days, faults = calendar_file.read(parsed.rows)
     headings = [column.heading for column in calendar_file.CALENDAR.columns]
     rows = [
         dict(zip(headings, (day.on, day.working, day.name, day.source, day.provisional), strict=True))
         for day in days
     ]
-    return _answer(rows, found.notes, [*found.faults, *faults])
+    return _answer(rows, parsed.notes, [*parsed.faults, *faults])
 
 
-def _bank(data: bytes, asked: Asked) -> Answer:
-    """Validate a bank statement against the balances and account in `asked`; return its lines, notes and errors."""
-    found = statement_file.read(data, datetime.now(ZONE).date(), asked.opening, asked.closing, asked.choices)
-    notes, faults = list(found.notes), list(found.faults)
-    for one in found.statements:
-        if one.account:
-            notes.append(Note(OF_ACCOUNT, {"account": one.account}))
-        notes.append(Note(BALANCES, {"opening": one.opening, "closing": one.closing}))
-        if asked.account and not is_of(one.account, asked.account):
-            faults.append(Fault(0, OTHER_ACCOUNT, {"account": one.account}))
-    return _answer([_line(line) for one in found.statements for line in one.lines], notes, faults)
+def _bank(data: bytes, options: Asked) -> Answer:
+    """Validate a bank statement against the balances and account in `options`; return its lines, notes and errors."""
+    parsed = statement_file.read(
+        data, datetime.now(ZONE).date(), options.opening, options.closing, options.choices
+    )
+    notes, faults = list(parsed.notes), list(parsed.faults)
+    for statement in parsed.statements:
+        if statement.account:
+            notes.append(Note(OF_ACCOUNT, {"account": statement.account}))
+        notes.append(Note(BALANCES, {"opening": statement.opening, "closing": statement.closing}))
+        if options.account and not is_of(statement.account, options.account):
+            faults.append(Fault(0, OTHER_ACCOUNT, {"account": statement.account}))
+    return _answer(
+        [_line(line) for statement in parsed.statements for line in statement.lines], notes, faults
+    )
 
 
 def _line(line: Line) -> dict[str, Any]:
     """Return a bank statement line as a dict keyed by the Chinese column headings, with the amount split into debit
     and credit.
     """
-    out = line.amount < Money(0)
+    is_debit = line.amount < Money(0)
     return {
         "交易日期": line.on,
-        "借方金额": -line.amount if out else None,
-        "贷方金额": None if out else line.amount,
+        "借方金额": -line.amount if is_debit else None,
+        "贷方金额": None if is_debit else line.amount,
         "余额": line.balance,
         "对方户名": line.name,
         "对方账号": line.number,
@@ -200,61 +206,67 @@ def _line(line: Line) -> dict[str, Any]:
     }
 
 
-def _ballots(data: bytes, asked: Asked) -> Answer:
+def _ballots(data: bytes, options: Asked) -> Answer:
     """Validate a table of paper ballots (the format of serials and marks); return its rows, notes and errors."""
-    found = ballot_table.table(data, asked.choices)
-    rows, faults = [], list(found.faults)
-    for row in found.rows:
+    parsed = ballot_table.table(data, options.choices)
+    rows, faults = [], list(parsed.faults)
+    for row in parsed.rows:
         marks = paper_marks.tokens(row.cells["marks"])
-        wrong = next((mark for mark in marks if not paper_marks.is_mark(mark)), "")
+        invalid_mark = next((mark for mark in marks if not paper_marks.is_mark(mark)), "")
         faults += [
             Fault(row.line, EMPTY, {"column": name})
             for name, cell in (("票号", row.cells["serial"]), ("选择", marks))
             if not cell
         ]
-        if wrong:
-            faults.append(Fault(row.line, NOT_A_MARK.why, {"typed": wrong[:20]}))
+        if invalid_mark:
+            faults.append(Fault(row.line, NOT_A_MARK.why, {"typed": invalid_mark[:20]}))
         serial = re.sub(r"[\s\-]", "", kinds.compact(row.cells["serial"]))
         if serial and not re.fullmatch("[0-9]{8}", serial):
             faults.append(Fault(row.line, WRONG_SERIAL.why, {"typed": row.cells["serial"][:40]}))
         rows.append({"票号": serial, "选择": " ".join(marks)})
-    in_doubt = [str(row.line) for row in found.rows if isinstance(row.cells["marks"], ballot_table.InDoubt)]
-    said = [Note(ballot_table.IN_DOUBT, {"lines": ", ".join(in_doubt)})] if in_doubt else []
-    return _answer(rows, [*said, *found.notes], faults)
+    in_doubt = [str(row.line) for row in parsed.rows if isinstance(row.cells["marks"], ballot_table.InDoubt)]
+    extra_notes = [Note(ballot_table.IN_DOUBT, {"lines": ", ".join(in_doubt)})] if in_doubt else []
+    return _answer(rows, [*extra_notes, *parsed.notes], faults)
 
 
 def _map(data: bytes, _: Asked) -> Answer:
     """Parse a GeoJSON map and list its grid codes."""
-    made = map_rules.read(data, map_rules.codes_in(data))
+    parsed_map = map_rules.read(data, map_rules.codes_in(data))
     return _answer(
-        [{"网格编号": grid.code} for grid in made.grids],
+        [{"网格编号": grid.code} for grid in parsed_map.grids],
         [] if map_rules.find_system(data) else [Note(map_rules.NO_SYSTEM)],
         [],
     )
 
 
-def _prices(data: bytes, asked: Asked) -> Answer:
+def _prices(data: bytes, options: Asked) -> Answer:
     """Validate a bill of quantities without importing it; return its priced rows, notes and errors."""
-    found = price_rows.read_prices(read_workbook(data), asked.choices)
+    parsed = price_rows.read_prices(read_workbook(data), options.choices)
     rows = [
-        {"名称": i.item, "单位": i.unit, "数量": quantity(i.quantity), "单价": i.unit_price, "合价": i.amount}
-        for i in (row.cells["row"] for row in found.rows)
+        {
+            "名称": item.item,
+            "单位": item.unit,
+            "数量": quantity(item.quantity),
+            "单价": item.unit_price,
+            "合价": item.amount,
+        }
+        for item in (row.cells["row"] for row in parsed.rows)
     ]
-    return _answer(rows, found.notes, found.faults)
+    return _answer(rows, parsed.notes, parsed.faults)
 
 
-def _projects(data: bytes, asked: Asked) -> Answer:
+def _projects(data: bytes, options: Asked) -> Answer:
     """Validate a project ledger without importing it; return its rows (amounts in yuan), notes and errors."""
-    ledger, rows = read_ledger(data, asked.choices), []
+    ledger, rows = read_ledger(data, options.choices), []
     for entry in ledger.entries:
         cells = {"community": entry.community} | {
-            one.name: getattr(entry.line, one.name) for one in fields(entry.line)
+            line_field.name: getattr(entry.line, line_field.name) for line_field in fields(entry.line)
         }
         rows.append(
             {
-                c.heading: c.kind.words.get(cells[c.key], cells[c.key])
-                for c in LEDGER.columns
-                if c.key in cells
+                column.heading: column.kind.words.get(cells[column.key], cells[column.key])
+                for column in LEDGER.columns
+                if column.key in cells
             }
         )
     return _answer(rows, ledger.read.notes, ledger.read.faults)
@@ -262,17 +274,20 @@ def _projects(data: bytes, asked: Asked) -> Answer:
 
 def _round(data: bytes, _: Asked) -> Answer:
     """Parse a voting round file and list its projects."""
-    found = read_file(data)
+    parsed = read_file(data)
     rows = [
         {
-            "编号": one.project.id,
-            "名称": one.project.name,
-            "费用": decimal(one.project.cost),
-            "得票": one.votes,
+            "编号": result.project.id,
+            "名称": result.project.name,
+            "费用": decimal(result.project.cost),
+            "得票": result.votes,
         }
-        for one in found.published
+        for result in parsed.published
     ]
-    notes = [Note(BUDGET, {"budget": decimal(found.budget)}), *(Note(n.words, n.facts) for n in found.notes)]
+    notes = [
+        Note(BUDGET, {"budget": decimal(parsed.budget)}),
+        *(Note(note.words, note.facts) for note in parsed.notes),
+    ]
     return _answer(rows, notes, [])
 
 

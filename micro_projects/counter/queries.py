@@ -63,7 +63,7 @@ def proposals(entry: RollEntry) -> Sequence[Proposal]:
     """Return the resident's own drafts and current or lapsed proposals, then those they can second, most seconded
     first.
     """
-    own, seconded = Proposal.author_id == entry.person_id, seconding_queries.seconded_by(entry.id)
+    is_author, seconded = Proposal.author_id == entry.person_id, seconding_queries.seconded_by(entry.id)
     this_year = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     query = (
         select(Proposal)
@@ -71,13 +71,15 @@ def proposals(entry: RollEntry) -> Sequence[Proposal]:
         .where(SubjectRow.place_id == entry.place_id, SubjectRow.kind == Proposal.KIND)
         .where(
             or_(
-                and_(Proposal.state.in_(OPEN_TO_SUPPORT), or_(own, ~seconded)),
-                and_(own, Proposal.state == "draft"),
-                and_(own, Proposal.number.is_not(None), or_(this_year, Proposal.state == "lapsed")),
+                and_(Proposal.state.in_(OPEN_TO_SUPPORT), or_(is_author, ~seconded)),
+                and_(is_author, Proposal.state == "draft"),
+                and_(is_author, Proposal.number.is_not(None), or_(this_year, Proposal.state == "lapsed")),
             )
         )
         .order_by(
-            case((own, 0), (Proposal.state == "submitted", 1), else_=2), Proposal.seconds.desc(), Proposal.id
+            case((is_author, 0), (Proposal.state == "submitted", 1), else_=2),
+            Proposal.seconds.desc(),
+            Proposal.id,
         )
         .limit(LISTED + 1)
     )

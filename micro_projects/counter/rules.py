@@ -58,28 +58,28 @@ def scanned(typed: str) -> Scanned:
 
     A QR code yields a URL, whose fragment may hold a voting or activation code.
     """
-    said = clean_line(typed)
-    if re.match(r"https?://", said, re.IGNORECASE):
+    cleaned = clean_line(typed)
+    if re.match(r"https?://", cleaned, re.IGNORECASE):
         try:
-            address = urlsplit(said)
+            address = urlsplit(cleaned)
         except ValueError:  # a badly scanned QR code
-            return Scanned("words", said)
-        behind = scanned(address.fragment.rpartition("=")[2])
-        if behind.kind in ("letter", "slip"):
-            return behind
+            return Scanned("words", cleaned)
+        fragment_input = scanned(address.fragment.rpartition("=")[2])
+        if fragment_input.kind in ("letter", "slip"):
+            return fragment_input
         return Scanned("path", address.path + (f"?{address.query}" if address.query else ""))
-    code, subject = base32.normalize_code(said), _OF_SUBJECT.fullmatch(normalize_width(said))
-    goes_on = subject and subject[1]  # a suffix after the year rules out a slip, even if the checksum fits
-    if not (goes_on or code[:-1].isdigit()):  # an identity number may end in X
+    code, subject = base32.normalize_code(cleaned), _OF_SUBJECT.fullmatch(normalize_width(cleaned))
+    has_suffix = subject and subject[1]  # a suffix after the year rules out a slip, even if the checksum fits
+    if not (has_suffix or code[:-1].isdigit()):  # an identity number may end in X
         if base32.is_valid_code(code, LETTER_CODE):
-            return Scanned("letter", said)
+            return Scanned("letter", cleaned)
         if base32.is_valid_code(code, SLIP_CODE):
             return Scanned("slip", code)
-    if subject := subject or _WITHOUT_YEAR.fullmatch(normalize_width(said)):
+    if subject := subject or _WITHOUT_YEAR.fullmatch(normalize_width(cleaned)):
         return Scanned("subject", subject[0].upper())
-    return Scanned("words", said)
+    return Scanned("words", cleaned)
 
 
 def names(typed: str) -> list[str]:
     """Split the text of a signature sheet into cleaned, non-empty names."""
-    return [one for one in (clean_line(each) for each in re.split(r"[\n\r;；、]", typed)) if one]
+    return [name for name in (clean_line(part) for part in re.split(r"[\n\r;；、]", typed)) if name]

@@ -46,8 +46,8 @@ class Line:
 def sheets(place: str) -> Any:
     """List the proposals for which a signature sheet can be entered."""
     community = _worked_in(place)
-    open_ = queries.seeking_seconds(community.id)
-    return render_template("counter/sheets.html", place=community, proposals=open_)
+    open_proposals = queries.seeking_seconds(community.id)
+    return render_template("counter/sheets.html", place=community, proposals=open_proposals)
 
 
 @bp.get("/c/<place>/counter/seconds/<code>")
@@ -74,11 +74,11 @@ def _of(place: str, code: str) -> tuple[Place, Proposal]:
 def _page(
     community: Place,
     proposal: Proposal,
-    typed: str,
-    read: Sequence[Line] = (),
+    names_text: str,
+    lines: Sequence[Line] = (),
     refused: Refused | None = None,
 ) -> Any:
-    """Render the page for entering a proposal's paper seconds, with the roll matches in `read`; return (HTML,
+    """Render the page for entering a proposal's paper seconds, with the roll matches in `lines`; return (HTML,
     status).
     """
     record_version(proposal.version)
@@ -88,8 +88,8 @@ def _page(
         p=proposal,
         is_open=proposal.state in OPEN_TO_SUPPORT,
         needed=proposals.cycle_of(proposal).pack.seconders,
-        typed=typed,
-        read=read,
+        typed=names_text,
+        read=lines,
         extra=format_refusal_lines(refused),
         entered=request.args.get("entered", type=int),
     )
@@ -103,15 +103,15 @@ def sheet_post(place: str, code: str) -> Any:
     record a second for each ticked resident in one transaction and redirect.
     """
     community, proposal = _of(place, code)
-    typed, ticked = request.form.get("names", "")[:6000], request.form.getlist("entry")
-    read: Sequence[Line] = ()
+    names_text, ticked = request.form.get("names", "")[:6000], request.form.getlist("entry")
+    lines: Sequence[Line] = ()
     try:
-        named = rules.names(typed)
-        require(len(named) <= rules.MOST_LINES, rules.TOO_MANY_LINES, most=rules.MOST_LINES)
-        read = _read(proposal, search.several(community.id, named)) if named else ()
+        names = rules.names(names_text)
+        require(len(names) <= rules.MOST_LINES, rules.TOO_MANY_LINES, most=rules.MOST_LINES)
+        lines = _read(proposal, search.several(community.id, names)) if names else ()
         if "enter" not in request.form:
-            return _page(community, proposal, typed, read)
-        require(rules.names(request.form.get("looked_up", typed)) == named, rules.NAMES_CHANGED)
+            return _page(community, proposal, names_text, lines)
+        require(rules.names(request.form.get("looked_up", names_text)) == names, rules.NAMES_CHANGED)
         require(ticked, rules.NOBODY_TICKED)
         entries = [hit.entry for hit in search.of_codes(community.id, ticked)]
         with begin_form_write() as at:
@@ -119,38 +119,48 @@ def sheet_post(place: str, code: str) -> Any:
             require_unchanged(proposal.version)
             sheet_actions.second_sheet(get_actor(), proposal, entries, at)
     except Refused as refused:
-        return _page(community, proposal, typed, read, refused)
+        return _page(community, proposal, names_text, lines, refused)
     return redirect(url_for("counter.sheet", place=place, code=code, entered=len(entries)), 303)
 
 
-def _read(proposal: Proposal, found: Sequence[Found]) -> list[Line]:
+def _read(proposal: Proposal, results: Sequence[Found]) -> list[Line]:
     """Return a line per name on a proposal's signature sheet, with the matching residents who may second it and any
     reason the name does not count.
     """
-    there = seconding_queries.seconding(proposal.id, [hit.entry.id for one in found for hit in one.hits])
-    seen: set[int] = set()
-    read = []
-    for one in found:
-        only = one.only
-        may = [h for h in one.hits if h.entry.id not in there and h.entry.person_id != proposal.author_id]
-        why = _why_not(proposal, one, only, there, seen) or ("" if may else "already")
-        read.append(Line(one.typed, may, why, alone=only is not None))
-        seen |= {only.entry.id} if only else set()
-    return read
+    seconded_ids = seconding_queries.seconding(
+        proposal.id, [hit.entry.id for result in results for hit in result.hits]
+    )
+    listed_ids: set[int] = set()
+    lines = []
+    for result in results:
+        sole_hit = result.only
+        eligible = [
+            candidate
+            for candidate in result.hits
+            if candidate.entry.id not in seconded_ids and candidate.entry.person_id != proposal.author_id
+        ]
+        reason = _why_not(proposal, result, sole_hit, seconded_ids, listed_ids) or (
+            "" if eligible else "already"
+        )
+        lines.append(Line(result.typed, eligible, reason, alone=sole_hit is not None))
+        listed_ids |= {sole_hit.entry.id} if sole_hit else set()
+    return lines
 
 
-def _why_not(proposal: Proposal, found: Found, only: Hit | None, there: set[int], seen: set[int]) -> str:
+def _why_not(
+    proposal: Proposal, result: Found, sole_hit: Hit | None, seconded_ids: set[int], listed_ids: set[int]
+) -> str:
     """Return why a name on a proposal's signature sheet cannot second it, or an empty string.
 
-    The reasons are `short`, `none` (no match), `twice` (in `seen`), `already` (in `there`, the existing seconders)
+    The reasons are `short`, `none` (no match), `twice` (in `listed_ids`), `already` (in `seconded_ids`, the existing seconders)
     and `author`.
     """
-    if not found.hits:
-        return "short" if found.too_short else "none"
-    if only is None:
+    if not result.hits:
+        return "short" if result.too_short else "none"
+    if sole_hit is None:
         return ""
-    if only.entry.id in seen:
+    if sole_hit.entry.id in listed_ids:
         return "twice"
-    if only.entry.id in there:
+    if sole_hit.entry.id in seconded_ids:
         return "already"
-    return "author" if only.entry.person_id == proposal.author_id else ""
+    return "author" if sole_hit.entry.person_id == proposal.author_id else ""

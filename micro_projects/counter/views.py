@@ -36,15 +36,15 @@ _SERVE = frozenset({"worker", "admin"})
 @allow("counter.serve")
 def start() -> Any:
     """Redirect to the service counter of the user's community, or offer a choice if they serve several."""
-    mine = communities(get_actor())
-    if len(mine) == 1:
-        return redirect(url_for("counter.counter", place=mine[0].code), 303)
-    return render_template("counter/start.html", places=require_found(mine, NOT_ALLOWED))
+    served = communities(get_actor())
+    if len(served) == 1:
+        return redirect(url_for("counter.counter", place=served[0].code), 303)
+    return render_template("counter/start.html", places=require_found(served, NOT_ALLOWED))
 
 
 def communities(who: Actor) -> list[Any]:
     """Return the communities whose service counter the actor may staff, as a worker or administrator."""
-    paths = [one.path for one in who.holdings if one.role in _SERVE]
+    paths = [holding.path for holding in who.holdings if holding.role in _SERVE]
     return [place for place in places.communities() if any(place.path.startswith(path) for path in paths)]
 
 
@@ -55,11 +55,13 @@ def counter(place: str) -> Any:
     return _asking(place)
 
 
-def _asking(place: str, typed: str = "", **shown: Any) -> str:
+def _asking(place: str, search_text: str = "", **context: Any) -> str:
     """Render the counter's search page with any results or errors."""
     community = kept_by_me(place)
-    works = is_worker(get_actor(), community.path)
-    return render_template("counter/counter.html", place=community, typed=typed, works=works, **shown)
+    as_worker = is_worker(get_actor(), community.path)
+    return render_template(
+        "counter/counter.html", place=community, typed=search_text, works=as_worker, **context
+    )
 
 
 @bp.post("/c/<place>/counter")
@@ -78,12 +80,12 @@ def brought(place: str) -> Any:
         return redirect(_inside(scanned.value, community), 303)
     if scanned.kind == "slip" and (code := queries.entry_of_slip(scanned.value, community.id)):
         return _to(place, code)
-    if scanned.kind == "subject" and (thing := queries.thing(scanned.value)):
-        return redirect(_inside(thing.url, community), 303)
-    found_ = search.search(community.id, scanned.value)
-    if found_.only:
-        return _to(place, found_.only.entry.code)
-    return _asking(place, scanned.value, found=found_)
+    if scanned.kind == "subject" and (subject := queries.thing(scanned.value)):
+        return redirect(_inside(subject.url, community), 303)
+    result = search.search(community.id, scanned.value)
+    if result.only:
+        return _to(place, result.only.entry.code)
+    return _asking(place, scanned.value, found=result)
 
 
 def _to(place: str, code: str) -> Any:
@@ -91,10 +93,10 @@ def _to(place: str, code: str) -> Any:
     return redirect(url_for("counter.person", place=place, code=code), 303)
 
 
-def _letter(place: str, typed: str) -> Any:
+def _letter(place: str, voting_code: str) -> Any:
     """Open the ballot for a voting letter's code, or show the counter page with the error."""
     try:
-        letter = code_typing.letter(typed, request.remote_addr or "")
+        letter = code_typing.letter(voting_code, request.remote_addr or "")
     except Refused as refused:
         return _asking(place, extra=format_refusal_lines(refused)), refused.refusal.status
     return to_ballot(letter)
@@ -132,13 +134,13 @@ def person(place: str, code: str) -> Any:
 def _person(place: str, code: str, refused: Refused | None = None) -> Any:
     """Render a resident's counter page; return it with its HTTP status."""
     community = kept_by_me(place)
-    who = search.listed(community.id, code)
+    resident = search.listed(community.id, code)
     page = render_template(
         "counter/person.html",
         place=community,
-        who=who,
-        other_grids=households.other_grids(who.entry) if "done" in request.args else [],
-        open=ways.open_to(community, who, now(), more="more" in request.args),
+        who=resident,
+        other_grids=households.other_grids(resident.entry) if "done" in request.args else [],
+        open=ways.open_to(community, resident, now(), more="more" in request.args),
         most=queries.MOST,
         extra=format_refusal_lines(refused),
         seconded=request.args.get("seconded", ""),
@@ -151,17 +153,17 @@ def _person(place: str, code: str, refused: Refused | None = None) -> Any:
 def second(place: str, code: str) -> Any:
     """Second a proposal on a resident's behalf and return to their counter page."""
     community = kept_by_me(place)
-    who = search.listed(community.id, code)
+    resident = search.listed(community.id, code)
     proposal = proposal_queries.by_code(request.form.get("proposal", ""))
 
-    def do(at: datetime) -> None:
+    def record_second(at: datetime) -> None:
         """Record the second unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
-        proposal_actions.second(get_actor(), proposal, at, entry=who.entry)
+        proposal_actions.second(get_actor(), proposal, at, entry=resident.entry)
 
     return handle_form(
         None,
-        do,
+        record_second,
         lambda refused: _person(place, code, refused),
         url_for("counter.person", place=place, code=code, seconded=proposal.code),
     )

@@ -59,7 +59,7 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
     """
     if not is_worker(get_actor(), place.path):
         return _account(place, who, now)
-    found = [
+    groups = [
         _voting(place, who, now),
         *_reported(place, who),
         *_proposing(place, who, now),
@@ -67,28 +67,28 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
     ]
     if place.uses("mediation"):
         url = url_for("neighbourhood.request_mediation", place=place.code, resident=who.entry.code)
-        found.append(Group(_("人民调解"), [Way(_("申请调解"), url)]))
-    listed = queries.ASKED_FOR if more else queries.LISTED
-    further = "" if more else url_for("counter.person", place=place.code, code=who.entry.code, more=1)
-    running = queries.notices(people.list_ancestor_paths(place.path), now, listed + 1)
-    found.append(
+        groups.append(Group(_("人民调解"), [Way(_("申请调解"), url)]))
+    limit = queries.ASKED_FOR if more else queries.LISTED
+    more_url = "" if more else url_for("counter.person", place=place.code, code=who.entry.code, more=1)
+    running_notices = queries.notices(people.list_ancestor_paths(place.path), now, limit + 1)
+    groups.append(
         Group(
             _("提异议"),
             [
                 Way(
-                    showing.title(one),
-                    url_for("notices.enter_form", code=one.code, resident=who.entry.code),
-                    until=one.ends_at,
+                    showing.title(notice),
+                    url_for("notices.enter_form", code=notice.code, resident=who.entry.code),
+                    until=notice.ends_at,
                 )
-                for one in running[:listed]
+                for notice in running_notices[:limit]
             ],
             _("现在没有在公示的事项。"),
-            cut=len(running) > listed,
-            further=further,
+            cut=len(running_notices) > limit,
+            further=more_url,
         )
     )
-    projects = matters.reportable(place.id, listed + 1)
-    found.append(
+    projects = matters.reportable(place.id, limit + 1)
+    groups.append(
         Group(
             _("反映问题"),
             [
@@ -97,98 +97,105 @@ def open_to(place: Place, who: Hit, now: datetime, *, more: bool = False) -> lis
                     url_for("neighbourhood.trouble", place=place.code, resident=who.entry.code),
                 ),
                 *(
-                    Way(one.title, url_for("neighbourhood.report", about=one.code, resident=who.entry.code))
-                    for one in projects[:listed]
+                    Way(
+                        project.title,
+                        url_for("neighbourhood.report", about=project.code, resident=who.entry.code),
+                    )
+                    for project in projects[:limit]
                 ),
             ],
-            cut=len(projects) > listed,
-            further=further,
+            cut=len(projects) > limit,
+            further=more_url,
         )
     )
-    return [*found, *_account(place, who, now)]
+    return [*groups, *_account(place, who, now)]
 
 
-def _reported(place: Place, who: Hit) -> Iterator[Group]:
+def _reported(place: Place, resident: Hit) -> Iterator[Group]:
     """Yield the group of the resident's open service requests, if there are any."""
-    ways = [
+    options = [
         Way(
-            one.about_title,
-            url_for("neighbourhood.matter", code=one.code, resident=who.entry.code),
-            f"{one.code} · {_(STATES[one.state])}",
+            service_request.about_title,
+            url_for("neighbourhood.matter", code=service_request.code, resident=resident.entry.code),
+            f"{service_request.code} · {_(STATES[service_request.state])}",
         )
-        for one in matters.at_counter(who.entry.person_id, place.id, get_actor().id)
+        for service_request in matters.at_counter(resident.entry.person_id, place.id, get_actor().id)
     ]
-    if ways:
-        yield Group(_("反映过的事：看进展，说解决了没有"), ways)
+    if options:
+        yield Group(_("反映过的事：看进展，说解决了没有"), options)
 
 
-def _needing(place: Place, who: Hit) -> Group:
+def _needing(place: Place, resident: Hit) -> Group:
     """Return the service counter's action group for registering a resident's need for neighbourhood help."""
-    url = url_for("neighbourhood.register_need", place=place.code, resident=who.entry.code)
+    url = url_for("neighbourhood.register_need", place=place.code, resident=resident.entry.code)
     return Group(_("邻里互助"), [Way(_("登记需要什么，请单位来办"), url)])
 
 
-def _proposing(place: Place, who: Hit, now: datetime) -> Iterator[Group]:
+def _proposing(place: Place, resident: Hit, now: datetime) -> Iterator[Group]:
     """Yield the action groups for the resident's proposals, new proposals and seconding."""
     year = queries.open_year(place.id, now)
     if year is None:
         yield Group(_("提案和附议"), [], _("现在不在提案征集期。"))
         return
     cycle, window = year
-    there = queries.proposals(who.entry)
+    proposals = queries.proposals(resident.entry)
     drafts = [
-        Way(_("继续填写：%(title)s", title=one.title), f"/proposals/{one.code}/edit")
-        for one in there
-        if one.state == "draft"
+        Way(_("继续填写：%(title)s", title=proposal.title), f"/proposals/{proposal.code}/edit")
+        for proposal in proposals
+        if proposal.state == "draft"
     ]
-    own = [
-        Way(one.title, f"/proposals/{one.code}", f"{one.code} · {_(PROPOSAL_STATES[one.state])}")
-        for one in there
-        if one.author_id == who.entry.person_id and one.state != "draft"
+    own_proposals = [
+        Way(
+            proposal.title,
+            f"/proposals/{proposal.code}",
+            f"{proposal.code} · {_(PROPOSAL_STATES[proposal.state])}",
+        )
+        for proposal in proposals
+        if proposal.author_id == resident.entry.person_id and proposal.state != "draft"
     ]
-    if own:
-        yield Group(_("提过的提案：看进展，申诉、修改、撤回"), own)
+    if own_proposals:
+        yield Group(_("提过的提案：看进展，申诉、修改、撤回"), own_proposals)
     in_time = window.starts_at <= now and (window.ends_at is None or now < window.ends_at)
-    new = url_for("proposals.new", place=place.code, year=cycle.slug, resident=who.entry.code)
-    proposing = [Way(_("提交一个提案"), new, until=window.ends_at if in_time else None)]
+    new_url = url_for("proposals.new", place=place.code, year=cycle.slug, resident=resident.entry.code)
+    proposing = [Way(_("提交一个提案"), new_url, until=window.ends_at if in_time else None)]
     yield Group(_("提案"), [*proposing, *drafts])
     yield Group(
         _("附议"),
         [
             Way(
-                _("附议：%(title)s", title=one.title),
-                url_for("counter.second", place=place.code, code=who.entry.code),
-                fields={"proposal": one.code, SHOWN: hash_version(one.version)},
+                _("附议：%(title)s", title=proposal.title),
+                url_for("counter.second", place=place.code, code=resident.entry.code),
+                fields={"proposal": proposal.code, SHOWN: hash_version(proposal.version)},
             )
-            for one in there[: queries.LISTED]
-            if one.author_id != who.entry.person_id
+            for proposal in proposals[: queries.LISTED]
+            if proposal.author_id != resident.entry.person_id
         ],
         _("没有还能附议的提案，或者都附议过了。"),
-        cut=len(there) > queries.LISTED,
+        cut=len(proposals) > queries.LISTED,
     )
 
 
-def _voting(place: Place, who: Hit, now: datetime) -> Group:
+def _voting(place: Place, resident: Hit, now: datetime) -> Group:
     """Return the group of voting actions for the resident in the community's open rounds."""
-    ways: list[Way] = []
-    none = _("现在没有投票。")
+    options: list[Way] = []
+    empty_text = _("现在没有投票。")
     for round_, booths in queries.open_rounds(place.id, now).items():
-        voter = next(iter(codes.voters(round_.id, code=who.entry.code)), None)
+        voter = next(iter(codes.voters(round_.id, code=resident.entry.code)), None)
         if voter is None:
-            none = _("不在这一轮的投票名册上；名册在投票冻结时已经确定。")
+            empty_text = _("不在这一轮的投票名册上；名册在投票冻结时已经确定。")
         elif voter.channel == "paper":
-            none = _("已经交过纸质选票。")
+            empty_text = _("已经交过纸质选票。")
         else:
-            ways += _casting(round_, who, booths)
-            none = _("正在投票，但现在不能在窗口投；请居民登录以后自己投，没有账号的先开通。")
-    return Group(_("投票"), ways, none)
+            options += _casting(round_, resident, booths)
+            empty_text = _("正在投票，但现在不能在窗口投；请居民登录以后自己投，没有账号的先开通。")
+    return Group(_("投票"), options, empty_text)
 
 
-def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
+def _casting(round_: Round, resident: Hit, booths: Sequence[int]) -> Iterator[Way]:
     """Yield the assisted voting actions that a round allows, without revealing whether the resident voted another
     way.
     """
-    title, allowed, entry = round_pages.title_of(round_), round_.channels.split(), who.entry.code
+    title, allowed, entry = round_pages.title_of(round_), round_.channels.split(), resident.entry.code
     code = round_.code
     if "paper" in allowed:
         url = url_for("voting.paper_find", code=code)
@@ -201,22 +208,25 @@ def _casting(round_: Round, who: Hit, booths: Sequence[int]) -> Iterator[Way]:
         yield Way(_("打印投票信，旧码作废"), url, title, {"entry": entry}, round_.closes_at, file=True)
 
 
-def _account(place: Place, who: Hit, now: datetime) -> list[Group]:
+def _account(place: Place, resident: Hit, now: datetime) -> list[Group]:
     """Return the service counter's action groups for a resident's account activation, password reset and roll
     entry.
 
     Accounts of role holders may need an administrator.
     """
-    mend = Way(
-        _("更正信息、移出名册"), url_for("people.roll_entry", place=place.code, code=who.entry.code, mend=1)
+    correction = Way(
+        _("更正信息、移出名册"),
+        url_for("people.roll_entry", place=place.code, code=resident.entry.code, mend=1),
     )
-    if not may_help(get_actor(), place.path, Ties(queries.offices(who.entry.person_id, now), place.path)):
-        why = _("这位居民有任职，请找管理员办理。")
-        return [Group(_("账号和名册"), [mend]), Group(_("开通账号、重设密码"), [], why)]
-    slip = url_for("people.print_slip", place=place.code, token=who.token)
-    label = _("忘记密码：打印一张新的激活单") if who.login else _("开通账号：打印激活单")
-    ways = [Way(label, slip, fields={"seen": "1"}, file=True)]
-    if slips.reached_by([who.entry.person_id]):
-        url = url_for("people.send_code", place=place.code, token=who.token)
-        ways.append(Way(_("把激活码发到登记的手机"), url, fields={"seen": "1"}))
-    return [Group(_("账号和名册"), [*ways, mend])]
+    if not may_help(
+        get_actor(), place.path, Ties(queries.offices(resident.entry.person_id, now), place.path)
+    ):
+        explanation = _("这位居民有任职，请找管理员办理。")
+        return [Group(_("账号和名册"), [correction]), Group(_("开通账号、重设密码"), [], explanation)]
+    slip = url_for("people.print_slip", place=place.code, token=resident.token)
+    label = _("忘记密码：打印一张新的激活单") if resident.login else _("开通账号：打印激活单")
+    options = [Way(label, slip, fields={"seen": "1"}, file=True)]
+    if slips.reached_by([resident.entry.person_id]):
+        url = url_for("people.send_code", place=place.code, token=resident.token)
+        options.append(Way(_("把激活码发到登记的手机"), url, fields={"seen": "1"}))
+    return [Group(_("账号和名册"), [*options, correction])]

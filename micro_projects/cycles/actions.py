@@ -31,26 +31,26 @@ def require_sound(
     """Validate a cycle plan. Raises `Refused` if the batch already exists, the phases are out of order, the
     proposing window has passed or the rules are invalid.
     """
-    there = queries.find(place.code, make_slug(year, batch))
-    require(there is None or there.state == "dropped", rules.CYCLE_EXISTS)
+    existing = queries.find(place.code, make_slug(year, batch))
+    require(existing is None or existing.state == "dropped", rules.CYCLE_EXISTS)
     if batch > 1:
         approved = get_latest_batch(place, year, now).pack
         for name in rules.YEAR_RULES:
             require(
                 getattr(pack, name) == getattr(approved, name), rules.YEAR_RULE_CHANGED, what=LABELS[name]
             )
-        states = {one.state for one in queries.list_batches(place.id, year)}
+        states = {cycle.state for cycle in queries.list_batches(place.id, year)}
         require(states.isdisjoint(("planned", "moved")), rules.BATCH_PLANNED)
     proposing_end = dates["proposing"][1]
     order = [
         dates["proposing"][0],
         proposing_end,
-        *(dates[n][0] for n in ("deliberating", "voting", "executing")),
+        *(dates[phase][0] for phase in ("deliberating", "voting", "executing")),
     ]
-    require(all(order) and rules.in_order([d for d in order if d]), rules.WRONG_PHASES)
+    require(all(order) and rules.in_order([moment for moment in order if moment]), rules.WRONG_PHASES)
     require(proposing_end and proposing_end > now, rules.WINDOW_PAST)
-    wrong = pack_rules.faults(pack)
-    require(not wrong, pack_rules.WRONG_PACK, what=LABELS[wrong[0].rule] if wrong else "")
+    faults = pack_rules.faults(pack)
+    require(not faults, pack_rules.WRONG_PACK, what=LABELS[faults[0].rule] if faults else "")
 
 
 def plan(
@@ -67,7 +67,7 @@ def plan(
 
 def get_latest_batch(place: Place, year: int, now: datetime) -> Cycle:
     """Return the year's latest opened batch. Raises `Refused` if no further batch can follow it."""
-    opened = [one for one in queries.list_batches(place.id, year) if one.pack_hash]
+    opened = [cycle for cycle in queries.list_batches(place.id, year) if cycle.pack_hash]
     require(opened, rules.NO_FIRST_BATCH)
     require(not queries.is_year_over(opened[-1], now), rules.YEAR_OVER, year=year)
     return opened[-1]

@@ -18,12 +18,12 @@ def check_repeated_rules() -> Iterator[Finding]:
     """Yield a finding for each batch opened without a vote whose rules are not those of an earlier batch."""
     earlier = get_alias(Cycle, "earlier batch")
     repeated = exists().where(JournalEntry.subject_id == Cycle.id, JournalEntry.act == "cycle.repeat")
-    same = exists().where(
+    has_same_rules = exists().where(
         earlier.id.in_(select_year_ids(Cycle.id)),
         earlier.batch < Cycle.batch,
         earlier.pack_hash == Cycle.pack_hash,
     )
-    for cycle in db.session.scalars(select(Cycle).where(repeated, ~same)):
+    for cycle in db.session.scalars(select(Cycle).where(repeated, ~has_same_rules)):
         yield Finding("batches", f"cycle {cycle.code} has new rules, but the council did not vote on them")
 
 

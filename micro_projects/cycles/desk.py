@@ -89,41 +89,41 @@ def _gaps(rows: Sequence[Staffed], terms: Terms, today: date) -> list[Gap]:
     gaps: dict[tuple[str, str, date], Gap] = {}
     for community in (place for place in places.values() if place.has_cycle):
         chain = list_ancestor_paths(community.path)
-        usual = dict(zip(LEVELS, chain, strict=False))
+        path_by_level = dict(zip(LEVELS, chain, strict=False))
         for role, level in rules.NEEDED.items():
-            held = [row for path in chain for row in terms[path, role, None]]
-            if day := _unheld(held, today):
-                last = (row.path for row in held if row.until_on == day)
-                path = max(last, default=usual.get(level, community.path))
+            role_terms = [row for path in chain for row in terms[path, role, None]]
+            if day := _unheld(role_terms, today):
+                last = (row.path for row in role_terms if row.until_on == day)
+                path = max(last, default=path_by_level.get(level, community.path))
                 gaps.setdefault((path, role, day), Gap(places[path], role, day, community.code))
     return sorted(gaps.values(), key=lambda gap: gap.place.path.count("/"))
 
 
 def _ending(actor: Actor, gaps: Sequence[Gap]) -> Iterator[DeskItem]:
     """Yield one task-list warning per area and day for staff roles that are about to fall vacant."""
-    alike: defaultdict[tuple[str, date], list[Gap]] = defaultdict(list)
+    grouped: defaultdict[tuple[str, date], list[Gap]] = defaultdict(list)
     for gap in gaps:
-        alike[gap.place.path, gap.day].append(gap)
-    for (_path, day), same in alike.items():
-        yield _line(actor, same, RENEW, AWAIT_RENEWAL, _from(day), midnight(day, ZONE))
+        grouped[gap.place.path, gap.day].append(gap)
+    for (_path, day), group in grouped.items():
+        yield _line(actor, group, RENEW, AWAIT_RENEWAL, _from(day), midnight(day, ZONE))
 
 
 def _line(
     actor: Actor,
-    same: Sequence[Gap],
-    own: str,
-    others: str,
+    gaps: Sequence[Gap],
+    admin_message: str,
+    other_message: str,
     facts: dict[str, Any],
     due: datetime | None = None,
 ) -> DeskItem:
-    """Build the task-list item for vacant staff roles in one area, using message `own` if the actor administers the
-    area and `others` if not.
+    """Build the task-list item for vacant staff roles in one area, using message `admin_message` if the actor administers the
+    area and `other_message` if not.
     """
-    place = same[0].place
-    facts = facts | {"place": place.name, "role": _named([gap.role for gap in same])}
+    place = gaps[0].place
+    facts = facts | {"place": place.name, "role": _named([gap.role for gap in gaps])}
     if "admin" in actor.roles_in(place.path):
-        return DeskItem(own, "people.place_roles", {"place": place.code}, due, facts)
-    return DeskItem(others, "front.community", {"place": same[0].community}, due, facts, waits=True)
+        return DeskItem(admin_message, "people.place_roles", {"place": place.code}, due, facts)
+    return DeskItem(other_message, "front.community", {"place": gaps[0].community}, due, facts, waits=True)
 
 
 def _administrator(actor: Actor, district: Staffed, terms: Terms, today: date) -> Iterator[DeskItem]:
@@ -149,10 +149,12 @@ def _speakers(actor: Actor, rows: Sequence[Staffed], terms: Terms, today: date) 
     """
     for row in rows:
         if row.speaker_id and row.until_on and "admin" in actor.roles_in(row.path):
-            theirs = [
-                one for path in list_ancestor_paths(row.path) for one in terms[path, row.role, row.speaker_id]
+            person_terms = [
+                term
+                for path in list_ancestor_paths(row.path)
+                for term in terms[path, row.role, row.speaker_id]
             ]
-            if _unheld(theirs, today) == row.until_on:
+            if _unheld(person_terms, today) == row.until_on:
                 facts = _from(row.until_on) | {"place": row.name, "name": row.speaker}
                 yield DeskItem(
                     SPEAKER, "people.place_roles", {"place": row.code}, midnight(row.until_on, ZONE), facts

@@ -15,18 +15,18 @@ from micro_projects.web.i18n.locale import get_wording_key
 
 def folded(cycle: Cycle, before: Cycle | None) -> Markup:
     """Render the cycle's rules as collapsible groups, showing changes from the cycle `before`."""
-    last = (before.pack_json, before.year) if before else None
-    return _folded(get_wording_key(), cycle.pack_json, last)
+    previous = (before.pack_json, before.year) if before else None
+    return _folded(get_wording_key(), cycle.pack_json, previous)
 
 
 @lru_cache(maxsize=64)
-def _folded(wording: str, pack: str, last: tuple[str, int] | None) -> Markup:
+def _folded(wording: str, ruleset_json: str, previous: tuple[str, int] | None) -> Markup:
     """Render a cycle's JSON-encoded rules as collapsible HTML groups, cached per `wording`.
 
-    `last` is the previous cycle's (rules JSON, year), for marking changes.
+    `previous` is the previous cycle's (rules JSON, year), for marking changes.
     """
-    before = Pack.thawed(last[0].encode()) if last else None
-    parts = pack_table.parts(Pack.thawed(pack.encode()), before=before)
-    year = {"year": last[1]} if last else None
-    written: Markup = get_template_attribute("cycles/_pack.html", "pack_folds")(parts, year, "h4")
-    return written
+    before = Pack.thawed(previous[0].encode()) if previous else None
+    parts = pack_table.parts(Pack.thawed(ruleset_json.encode()), before=before)
+    year = {"year": previous[1]} if previous else None
+    html: Markup = get_template_attribute("cycles/_pack.html", "pack_folds")(parts, year, "h4")
+    return html

@@ -42,8 +42,8 @@ class _Day(DateField):  # type: ignore[misc]  # the library has no types
         """Parse the date, replacing WTForms' error message with ours."""
         try:
             super().process_formdata(valuelist)
-        except ValueError as wrong:
-            raise ValueError(str(_DAY)) from wrong
+        except ValueError as error:
+            raise ValueError(str(_DAY)) from error
 
 
 class _Whole(IntegerField):  # type: ignore[misc]  # the library has no types
@@ -51,8 +51,8 @@ class _Whole(IntegerField):  # type: ignore[misc]  # the library has no types
         """Parse the integer, replacing WTForms' error message with ours."""
         try:
             super().process_formdata(valuelist)
-        except ValueError as wrong:
-            raise ValueError(str(_WHOLE)) from wrong
+        except ValueError as error:
+            raise ValueError(str(_WHOLE)) from error
 
 
 class _Percent(DecimalField):  # type: ignore[misc]  # the library has no types
@@ -71,23 +71,23 @@ class _Percent(DecimalField):  # type: ignore[misc]  # the library has no types
         return "" if self.data is None else f"{(Decimal(self.data) / 100).normalize():f}"
 
 
-def _basis_points(typed: str) -> int | None:
+def _basis_points(raw: str) -> int | None:
     """Convert a typed percentage or fraction to basis points; None if blank.
 
     Raises `ValueError` if invalid, outside 0–100% or finer than 0.01%.
     """
-    text = typed.strip().rstrip("%％").strip()
+    text = raw.strip().rstrip("%％").strip()
     if not text:
         return None
-    above, slash, below = text.partition("/")
+    numerator, slash, denominator = text.partition("/")
     try:
-        share = Decimal(above) * 100
+        share = Decimal(numerator) * 100
         if slash:
-            share = (share * 100 / Decimal(below)).to_integral_value()
+            share = (share * 100 / Decimal(denominator)).to_integral_value()
         if not 0 <= share <= 10_000 or share != int(share):
             raise ValueError(text)
-    except (InvalidOperation, ArithmeticError, ValueError) as wrong:
-        raise ValueError(str(_SHARE)) from wrong
+    except (InvalidOperation, ArithmeticError, ValueError) as error:
+        raise ValueError(str(_SHARE)) from error
     return int(share)
 
 
@@ -126,13 +126,13 @@ def inputs(entry: Entry) -> list[Input]:
     return [Input(_PREFIX[entry.name] + part.lower(), entry, part) for part in entry.parts]
 
 
-def _field(one: Input) -> Any:
+def _field(rule_input: Input) -> Any:
     """Build the WTForms field that suits a cycle rule's type: checkbox, choice, money, percentage or integer."""
-    entry = one.entry
+    entry = rule_input.entry
     label = _l(entry.label)
-    if one.part:
-        label = _l("%(rule)s：%(part)s", rule=label, part=_l(entry.parts[one.part]))
-    choices = [SelectChoice(code, _l(words)) for code, words in entry.words.items()]
+    if rule_input.part:
+        label = _l("%(rule)s：%(part)s", rule=label, part=_l(entry.parts[rule_input.part]))
+    choices = [SelectChoice(code, _l(choice_label)) for code, choice_label in entry.words.items()]
     if entry.unit == YES:
         return BooleanField(label)
     if entry.unit == ONE:
@@ -140,8 +140,8 @@ def _field(one: Input) -> Any:
     if entry.unit == SEVERAL:
         widgets = {"widget": ListWidget(prefix_label=False), "option_widget": CheckboxInput()}
         return SelectMultipleField(label, [_NEEDED], choices=choices, **widgets)
-    kind = {MONEY: MoneyField, SHARE: _Percent}.get(entry.unit, _Whole)
-    return kind(label, [_Sent()])
+    field_class = {MONEY: MoneyField, SHARE: _Percent}.get(entry.unit, _Whole)
+    return field_class(label, [_Sent()])
 
 
 class PlanCycle(Form):
@@ -160,8 +160,13 @@ class PlanCycle(Form):
     def take(self, faults: Sequence[Fault]) -> bool:
         """Attach rule validation errors to their fields and return whether there were any."""
         for fault in faults:
-            own = inputs(ENTRIES[fault.rule])
-            field: Any = self[next((one.name for one in own if one.part == fault.part), own[0].name)]
+            rule_inputs = inputs(ENTRIES[fault.rule])
+            field: Any = self[
+                next(
+                    (rule_input.name for rule_input in rule_inputs if rule_input.part == fault.part),
+                    rule_inputs[0].name,
+                )
+            ]
             field.errors = [*field.errors, fault_words(fault)]
         return bool(faults)
 
@@ -173,8 +178,8 @@ class PlanCycle(Form):
         """Return the value submitted for one cycle rule; a dict if the rule has several values, such as a cost cap
         per category.
         """
-        typed = {one.part: self.typed(one) for one in inputs(entry)}
-        return typed if entry.parts else typed[""]
+        values = {rule_input.part: self.typed(rule_input) for rule_input in inputs(entry)}
+        return values if entry.parts else values[""]
 
     def typed(self, one: Input) -> Any:
         """Return the value submitted in one field of a cycle rule, as the rules store it (money in fen, multiple
@@ -222,7 +227,7 @@ LEAD = timedelta(days=14)
 def starting(year: int, today: date, pack: Pack | None = None) -> dict[str, Any]:
     """Return the planning form's initial data: typical phase dates and the rules of `pack` (default rules if None)."""
     first = max(today + LEAD, date(year, 1, 1))
-    days = [first + timedelta(days=n) for n in (0, 29, 44, 86, 120)]
+    days = [first + timedelta(days=offset) for offset in (0, 29, 44, 86, 120)]
     names = ("proposing_from", "proposing_to", "deliberating_from", "voting_from", "executing_from")
     return {"year": year, **dict(zip(names, days, strict=True)), **dict(as_typed(pack or Pack()))}
 
@@ -231,8 +236,8 @@ def as_typed(pack: Pack) -> Iterator[tuple[str, Any]]:
     """Yield (field name, value) pairs that prefill the planning form with the cycle rules `pack`."""
     for entry in ENTRIES.values():
         value = getattr(pack, entry.name)
-        for one in inputs(entry):
-            number = value[one.part] if one.part else value
+        for rule_input in inputs(entry):
+            number = value[rule_input.part] if rule_input.part else value
             if entry.unit == MONEY:
                 number = Money(number)
-            yield one.name, number.split() if entry.unit == SEVERAL else number
+            yield rule_input.name, number.split() if entry.unit == SEVERAL else number

@@ -34,11 +34,11 @@ def describe(ids: Sequence[int]) -> dict[int, Described]:
     """Return the title and URL of each cycle, by id."""
     rows = db.session.scalars(select(Cycle).where(Cycle.id.in_(ids)))
     return {
-        c.id: Described(
-            c.label,
-            url_for("front.cycle", **c.url_args),
+        cycle.id: Described(
+            cycle.label,
+            url_for("front.cycle", **cycle.url_args),
         )
-        for c in rows
+        for cycle in rows
     }
 
 
@@ -48,13 +48,13 @@ def agenda_due(place_id: int, now: datetime) -> list[AgendaDue]:
     rows = db.session.scalars(query.where(SubjectRow.place_id == place_id, Cycle.state == "planned"))
     return [
         AgendaDue(
-            c.ref,
-            c.code,
-            name_batch(c.batch, build_message(N_("启动%(year)d年度民生微实事"), year=c.year)),
-            name_batch(c.batch, build_message(OPENING_MOTION, year=c.year)),
-            hashlib.sha256(c.pack_json.encode()).digest(),
+            cycle.ref,
+            cycle.code,
+            name_batch(cycle.batch, build_message(N_("启动%(year)d年度民生微实事"), year=cycle.year)),
+            name_batch(cycle.batch, build_message(OPENING_MOTION, year=cycle.year)),
+            hashlib.sha256(cycle.pack_json.encode()).digest(),
         )
-        for c in rows
+        for cycle in rows
     ]
 
 
@@ -86,7 +86,7 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             items.append(
                 DeskItem(PLAN_WAITS, "front.cycle", cycle.url_args, facts={"year": cycle.year}, waits=True)
             )
-    chairs = [h.place_id for h in actor.holdings if h.role == "moderator"]
+    chairs = [holding.place_id for holding in actor.holdings if holding.role == "moderator"]
     for place in queries.without_one(chairs, now.astimezone(ZONE).year) if chairs else ():
         items.append(DeskItem(BEGIN_ONE, "cycles.plan", {"place": place.code}, facts={"place": place.name}))
     return items

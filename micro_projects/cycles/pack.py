@@ -206,4 +206,4 @@ SOURCE = frozenset({"caps", "quorum", "majority"})
 LABELS: dict[str, str] = {name: entry.label for name, entry in ENTRIES.items()}
 """The display label of each rule, in `pack_groups` order."""
 
-assert set(LABELS) | {"name"} == {f.name for f in fields(Pack)}
+assert set(LABELS) | {"name"} == {rule_field.name for rule_field in fields(Pack)}

@@ -51,14 +51,16 @@ _NEVER = N_("比每一类的“%(other)s”都高，就没有项目需要比价�
 
 def faults(pack: Pack) -> list[Fault]:
     """Return all validation errors in the rules; empty if they are valid."""
-    found = [fault for entry in ENTRIES.values() for fault in _outside(pack, entry)]
-    wrong = {fault.rule for fault in found}
-    return found + [fault for fault in _against(pack, wrong) if fault.rule not in wrong]
+    bound_faults = [fault for entry in ENTRIES.values() for fault in _outside(pack, entry)]
+    invalid_rules = {fault.rule for fault in bound_faults}
+    return bound_faults + [
+        fault for fault in _against(pack, invalid_rules) if fault.rule not in invalid_rules
+    ]
 
 
-def _outside(pack: Pack, entry: Entry) -> Iterator[Fault]:
+def _outside(ruleset: Pack, entry: Entry) -> Iterator[Fault]:
     """Yield errors for a rule whose value is out of range or not an allowed choice."""
-    value = getattr(pack, entry.name)
+    value = getattr(ruleset, entry.name)
     if entry.unit == ONE and value not in entry.words:
         yield Fault(entry.name, _CHOICE)
     if entry.unit == SEVERAL and (
@@ -71,51 +73,51 @@ def _outside(pack: Pack, entry: Entry) -> Iterator[Fault]:
                 yield Fault(entry.name, OUTSIDE, part=part)
 
 
-def _against(pack: Pack, wrong: set[str]) -> Iterator[Fault]:
+def _against(ruleset: Pack, invalid_rules: set[str]) -> Iterator[Fault]:
     """Yield errors for cycle rules that contradict each other.
 
-    `wrong` names the rules already found invalid; the budget checks are skipped if they depend on one.
+    `invalid_rules` names the rules already found invalid; the budget checks are skipped if they depend on one.
     """
-    yield from _ways_to_vote(pack)
-    if not wrong & {"pool", "variation_reserve", "urgent_reserve"}:
-        yield from _money(pack)
+    yield from _ways_to_vote(ruleset)
+    if not invalid_rules & {"pool", "variation_reserve", "urgent_reserve"}:
+        yield from _money(ruleset)
     for rule, other in (("penalty", "penalty_most"), ("evaluation_least", "evaluation_asked")):
-        if getattr(pack, rule) > getattr(pack, other):
+        if getattr(ruleset, rule) > getattr(ruleset, other):
             yield Fault(rule, _ABOVE, {"other": ENTRIES[other].label})
-    if pack.evaluate_again_days <= pack.evaluate_after_days:
+    if ruleset.evaluate_again_days <= ruleset.evaluate_after_days:
         yield Fault("evaluate_again_days", _AFTER, {"other": ENTRIES["evaluate_after_days"].label})
-    if pack.freeze_days <= pack.notice_days["D2"]:
+    if ruleset.freeze_days <= ruleset.notice_days["D2"]:
         yield Fault("freeze_days", _AFTER, {"other": ENTRIES["notice_days"].label})
     for rule in ("appeal_council_days", "refusal_days"):  # seven calendar days contain five working days
-        if pack.convene_days * 5 > getattr(pack, rule) * 7:
+        if ruleset.convene_days * 5 > getattr(ruleset, rule) * 7:
             yield Fault(rule, _NO_TIME, {"other": ENTRIES["convene_days"].label})
-    if pack.quotations_from > max(pack.caps.values()):
+    if ruleset.quotations_from > max(ruleset.caps.values()):
         yield Fault("quotations_from", _NEVER, {"other": ENTRIES["caps"].label})
 
 
-def _money(pack: Pack) -> Iterator[Fault]:
+def _money(ruleset: Pack) -> Iterator[Fault]:
     """Yield errors if the reserves, cost caps or allowed overshoot do not fit the budget."""
-    if pack.variation_reserve + pack.urgent_reserve > 5_000:
+    if ruleset.variation_reserve + ruleset.urgent_reserve > 5_000:
         yield Fault("variation_reserve", _RESERVES)
         return
-    budget = pack.round_budget()
-    for kind, cap in pack.caps.items():
+    budget = ruleset.round_budget()
+    for kind, cap in ruleset.caps.items():
         if Money(cap) > budget:
             yield Fault("caps", _CAP, {"budget": budget}, kind)
     # The overshoot is paid from the urgent reserve, so it cannot exceed it.
-    if pack.share(pack.overshoot, budget) > pack.share(pack.urgent_reserve, Money(pack.pool)):
+    if ruleset.share(ruleset.overshoot, budget) > ruleset.share(ruleset.urgent_reserve, Money(ruleset.pool)):
         yield Fault("overshoot", _OVERSHOOT)
 
 
-def _ways_to_vote(pack: Pack) -> Iterator[Fault]:
+def _ways_to_vote(ruleset: Pack) -> Iterator[Fault]:
     """Yield errors if neither web nor paper voting is enabled, or a paper-only vote enables receipts or key
     trustees.
     """
-    channels = pack.channels.split()
+    channels = ruleset.channels.split()
     if not {"web", "paper"} & set(channels):
         yield Fault("channels", _OPEN_TO_ALL)
-    elif channels == ["paper"] and (pack.receipts or pack.key_keepers):
-        yield Fault("receipts" if pack.receipts else "key_keepers", _NO_KEY)
+    elif channels == ["paper"] and (ruleset.receipts or ruleset.key_keepers):
+        yield Fault("receipts" if ruleset.receipts else "key_keepers", _NO_KEY)
 
 
 def in_points(pack: Pack) -> bool:
@@ -125,10 +127,10 @@ def in_points(pack: Pack) -> bool:
 
 def fits(pack: Pack, name: str) -> bool:
     """Return whether rule `name` applies, given the pack's ballot type, counting rule and channels."""
-    return all(any(_is(pack, one) for one in group.split()) for group in ENTRIES[name].when)
+    return all(any(_is(pack, condition) for condition in group.split()) for group in ENTRIES[name].when)
 
 
-def _is(pack: Pack, said: str) -> bool:
-    """Return whether the cycle rules `pack` satisfy the condition `said`, written ``rule=value``."""
-    rule, _, value = said.partition("=")
-    return value in getattr(pack, rule).split()
+def _is(ruleset: Pack, condition: str) -> bool:
+    """Return whether the cycle rules `ruleset` satisfy the condition `condition`, written ``rule=value``."""
+    rule, _, value = condition.partition("=")
+    return value in getattr(ruleset, rule).split()

@@ -68,12 +68,12 @@ def parts(pack: Pack, only: Collection[str] = (), before: Pack | None = None) ->
     """Return the applicable cycle rules formatted for display in groups, limited to the names in `only` if given
     and noting changes from `before`. Empty groups are omitted.
     """
-    made = []
+    sections = []
     for group in GROUPS:
-        names = [e.name for e in group.entries if not only or e.name in only]
-        if there := lines(pack, names, before) if names else []:
-            made.append(PackPart(_(group.title), _(group.says), there))
-    return made
+        names = [entry.name for entry in group.entries if not only or entry.name in only]
+        if rows := lines(pack, names, before) if names else []:
+            sections.append(PackPart(_(group.title), _(group.says), rows))
+    return sections
 
 
 def changed(pack: Pack, before: Pack | None = None) -> list[PackLine]:
@@ -85,16 +85,16 @@ def changed(pack: Pack, before: Pack | None = None) -> list[PackLine]:
     return [_line(pack, name, before) for name in differs if fits(pack, name)]
 
 
-def _line(pack: Pack, name: str, before: Pack | None = None) -> PackLine:
+def _line(ruleset: Pack, name: str, before: Pack | None = None) -> PackLine:
     """Format one rule with its source, and with its default and previous values where they differ."""
-    value, standard = getattr(pack, name), getattr(Pack(), name)
-    made = PackLine(_(LABELS[name]), said(pack, name), usual_source(name), says=_(ENTRIES[name].says))
+    value, standard = getattr(ruleset, name), getattr(Pack(), name)
+    row = PackLine(_(LABELS[name]), said(ruleset, name), usual_source(name), says=_(ENTRIES[name].says))
     if all(value != getattr(default, name) for default in _DEFAULTS):
-        made = replace(made, source=_(OWN), default=shown(name, standard))
+        row = replace(row, source=_(OWN), default=shown(name, standard))
     if before is not None and (not fits(before, name) or getattr(before, name) != value):
-        was = said(before, name) if fits(before, name) else _("没有这一条")
-        made = replace(made, before=was) if was != made.value else made
-    return made
+        previous_value = said(before, name) if fits(before, name) else _("没有这一条")
+        row = replace(row, before=previous_value) if previous_value != row.value else row
+    return row
 
 
 def usual_source(name: str) -> str:
@@ -153,7 +153,7 @@ def shown(name: str, value: Any) -> str:
     if entry.parts:
         return str(_("；")).join(_of_part(name, part, value[part]) for part in sorted(value))
     if entry.unit == SEVERAL:
-        return str(_("、")).join(_(entry.words.get(one, one)) for one in value.split())
+        return str(_("、")).join(_(entry.words.get(choice, choice)) for choice in value.split())
     if entry.unit == ONE:
         return str(_(entry.words.get(value, value)))
     if (name, value) in _EXACT:
@@ -183,8 +183,8 @@ def _of_part(name: str, part: str, value: int) -> str:
     ¥400,000.00``.
     """
     entry = ENTRIES[name]
-    what = _(entry.parts.get(part, part))
-    return str(_("%(what)s %(amount)s", what=what, amount=amount(entry.unit, value)))
+    label = _(entry.parts.get(part, part))
+    return str(_("%(what)s %(amount)s", what=label, amount=amount(entry.unit, value)))
 
 
 def fault_words(fault: Fault) -> str:

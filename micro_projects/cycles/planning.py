@@ -56,27 +56,27 @@ class Fold:
 
 def folds(form: PlanCycle, before: Cycle | None) -> list[Fold]:
     """Return the form's rule fields by group. The budget group and groups with errors start expanded."""
-    last = before.pack if before else None
-    made = []
+    previous = before.pack if before else None
+    groups = []
     for group in GROUPS:
-        lines = [_line(form, one, last) for entry in group.entries for one in inputs(entry)]
-        wrong = any(form[line.name].errors for line in lines)
-        made.append(Fold(_(group.title), _(group.says), lines, wrong or group is GROUPS[0]))
-    return made
+        lines = [_line(form, rule_input, previous) for entry in group.entries for rule_input in inputs(entry)]
+        has_errors = any(form[line.name].errors for line in lines)
+        groups.append(Fold(_(group.title), _(group.says), lines, has_errors or group is GROUPS[0]))
+    return groups
 
 
-def _line(form: PlanCycle, one: Input, last: Pack | None) -> Line:
+def _line(form: PlanCycle, rule_input: Input, previous: Pack | None) -> Line:
     """Build the help text for one rule field of the cycle planning form, comparing it with the previous cycle's
-    rules `last`. An untouched default reuses cached HTML.
+    rules `previous`. An untouched default reuses cached HTML.
     """
-    line, was = _usual(get_wording_key())[one.name], _value(last or _USUAL, one)
-    differs = last is not None and form.typed(one) not in (None, was)
-    if differs or was != _value(_USUAL, one):
-        return replace(line, was=_shown(one, was), differs=differs)
-    field = form[one.name]
+    line, previous_value = _usual(get_wording_key())[rule_input.name], _value(previous or _USUAL, rule_input)
+    differs = previous is not None and form.typed(rule_input) not in (None, previous_value)
+    if differs or previous_value != _value(_USUAL, rule_input):
+        return replace(line, was=_shown(rule_input, previous_value), differs=differs)
+    field = form[rule_input.name]
     if field.raw_data is None and not field.errors:
-        data, written = _untouched(get_wording_key())[one.name]
-        return written if field.data == data else line
+        data, prerendered = _untouched(get_wording_key())[rule_input.name]
+        return prerendered if field.data == data else line
     return line
 
 
@@ -99,28 +99,32 @@ def _usual(wording: str) -> dict[str, Line]:
 
     Cached per `wording`.
     """
-    return {one.name: _as_usual(one) for entry in ENTRIES.values() for one in inputs(entry)}
+    return {
+        rule_input.name: _as_usual(rule_input) for entry in ENTRIES.values() for rule_input in inputs(entry)
+    }
 
 
-def _as_usual(one: Input) -> Line:
+def _as_usual(rule_input: Input) -> Line:
     """Build the help text for a rule field of the cycle planning form, with its default value and that default's
     source.
     """
-    entry, usual = one.entry, _shown(one, _value(_USUAL, one))
-    first = not one.part or next(iter(entry.parts)) == one.part
-    said = _("默认为%(value)s（%(source)s）", value=usual, source=usual_source(entry.name))
-    return Line(one.name, _(entry.says) if first else "", said, "", False, _unit(entry), entry.when)
+    entry, default = rule_input.entry, _shown(rule_input, _value(_USUAL, rule_input))
+    first = not rule_input.part or next(iter(entry.parts)) == rule_input.part
+    default_text = _("默认为%(value)s（%(source)s）", value=default, source=usual_source(entry.name))
+    return Line(
+        rule_input.name, _(entry.says) if first else "", default_text, "", False, _unit(entry), entry.when
+    )
 
 
-def _value(pack: Pack, one: Input) -> Any:
-    """Return the value that the cycle rules `pack` give to the planning form's field `one`."""
-    value = getattr(pack, one.entry.name)
-    return value[one.part] if one.part else value
+def _value(ruleset: Pack, rule_input: Input) -> Any:
+    """Return the value that the cycle rules `ruleset` give to the planning form's field `rule_input`."""
+    value = getattr(ruleset, rule_input.entry.name)
+    return value[rule_input.part] if rule_input.part else value
 
 
-def _shown(one: Input, value: Any) -> str:
+def _shown(rule_input: Input, value: Any) -> str:
     """Format the value of one cycle-rule field for display, with its unit."""
-    return amount(one.entry.unit, value) if one.part else shown(one.entry.name, value)
+    return amount(rule_input.entry.unit, value) if rule_input.part else shown(rule_input.entry.name, value)
 
 
 def _unit(entry: Entry) -> str:

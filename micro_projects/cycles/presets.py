@@ -36,9 +36,9 @@ DEFAULT_PRESET = "simplified"
 
 def build_pack(preset: str = DEFAULT_PRESET, budget: Money | None = None) -> Pack:
     """Return a preset's rules. Given a `budget`, lower the caps and thresholds that would exceed it."""
-    pack = PRESETS[preset].pack
+    ruleset = PRESETS[preset].pack
     if budget is None:
-        return pack
-    pack = replace(pack, pool=budget.fen)
-    caps = {kind: min(cap, pack.round_budget().fen) for kind, cap in pack.caps.items()}
-    return replace(pack, caps=caps, quotations_from=min(pack.quotations_from, max(caps.values())))
+        return ruleset
+    ruleset = replace(ruleset, pool=budget.fen)
+    caps = {kind: min(cap, ruleset.round_budget().fen) for kind, cap in ruleset.caps.items()}
+    return replace(ruleset, caps=caps, quotations_from=min(ruleset.quotations_from, max(caps.values())))

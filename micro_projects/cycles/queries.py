@@ -82,21 +82,24 @@ def is_year_over(cycle: Cycle, now: datetime) -> bool:
 
 def get_next_batch_number(place_id: int, year: int) -> int:
     """Return the number of the year's next batch. The number of a batch that the council rejected is reused."""
-    return 1 + max((one.batch for one in list_batches(place_id, year) if one.state != "dropped"), default=0)
+    return 1 + max(
+        (candidate.batch for candidate in list_batches(place_id, year) if candidate.state != "dropped"),
+        default=0,
+    )
 
 
 def select_year_ids(cycle_id: int | SQLColumnExpression[int]) -> Select[int]:
     """Build the query for the ids of all batches that share a cycle's budget, its own included."""
-    own, own_subject = get_alias(Cycle, "own batch"), get_alias(SubjectRow, "own batch")
-    other, subject = get_alias(Cycle, "any batch"), get_alias(SubjectRow, "any batch")
+    own_batch, own_subject = get_alias(Cycle, "own batch"), get_alias(SubjectRow, "own batch")
+    other_batch, subject = get_alias(Cycle, "any batch"), get_alias(SubjectRow, "any batch")
     return (
-        select(other.id)
-        .select_from(own)
-        .join(own_subject, own_subject.id == own.id)
+        select(other_batch.id)
+        .select_from(own_batch)
+        .join(own_subject, own_subject.id == own_batch.id)
         .join(subject, (subject.place_id == own_subject.place_id) & (subject.kind == Cycle.KIND))
-        .join(other, (other.id == subject.id) & (other.year == own.year))
-        .where(own.id == cycle_id)
-        .correlate_except(own, own_subject, other, subject)
+        .join(other_batch, (other_batch.id == subject.id) & (other_batch.year == own_batch.year))
+        .where(own_batch.id == cycle_id)
+        .correlate_except(own_batch, own_subject, other_batch, subject)
     )
 
 
@@ -121,8 +124,8 @@ def paying(place_id: int, year: int) -> Cycle | None:
 
 def select_paying(place_id: int, year: int) -> Select[Cycle]:
     """Build the query for the cycle whose reserve pays in `year` (see `paying`)."""
-    first = ((Cycle.state == "open").desc(), Cycle.year > year, Cycle.ordinal.desc())
-    return _of(place_id).order_by(*first).limit(1)
+    ordering = ((Cycle.state == "open").desc(), Cycle.year > year, Cycle.ordinal.desc())
+    return _of(place_id).order_by(*ordering).limit(1)
 
 
 def asking(place_id: int, now: datetime) -> Cycle | None:
@@ -169,9 +172,9 @@ _before = built_once(_last_before)
 
 def before_code(code: str) -> Cycle | None:
     """Return the latest opened cycle preceding the cycle with this code, or None."""
-    own = get_alias(SubjectRow, "own")
+    subject = get_alias(SubjectRow, "own")
     community, year = (
-        select(own.place_id).where(own.kind == "cycle", own.code == code),
+        select(subject.place_id).where(subject.kind == "cycle", subject.code == code),
         parse_slug(code.rpartition("-")[2]),
     )
     return before(community.scalar_subquery(), year) if year else None
@@ -198,8 +201,12 @@ def pack_of(place_id: int) -> Pack:
 
 def pack_for(subject: IsSubject) -> Pack:
     """Return the rules of the subject's own cycle if it has been opened, otherwise the community's current rules."""
-    own = by_id(subject.cycle_id) if subject.cycle_id is not None else None
-    return own.pack if own is not None and own.pack_hash is not None else pack_of(subject.place_id)
+    own_cycle = by_id(subject.cycle_id) if subject.cycle_id is not None else None
+    return (
+        own_cycle.pack
+        if own_cycle is not None and own_cycle.pack_hash is not None
+        else pack_of(subject.place_id)
+    )
 
 
 def of_subjects(ids: Sequence[int]) -> dict[int, Cycle]:
@@ -222,12 +229,12 @@ def without_one(place_ids: Sequence[int], year: int = 9999) -> Sequence[Place]:
 @built_once
 def _without_one(place_ids: Sequence[int], year: int) -> Executable:
     """Build the query for those communities that have no planned, approved or open cycle."""
-    going = exists().where(
+    has_cycle = exists().where(
         SubjectRow.id == Cycle.id,
         SubjectRow.place_id == Place.id,
         Cycle.state.in_(("planned", "moved", "open")) | ((Cycle.state == "ended") & (Cycle.year >= year)),
     )
-    query = select(Place).where(Place.id.in_(place_ids), Place.level == "community", ~going)
+    query = select(Place).where(Place.id.in_(place_ids), Place.level == "community", ~has_cycle)
     return query.order_by(Place.code)
 
 
@@ -296,7 +303,7 @@ def staffed(paths: Sequence[str], today: date) -> list[Staffed]:
 
     Includes administrators, and contractor representatives with a term that ends soon.
     """
-    upper = sorted({one for path in paths for one in list_ancestor_paths(path)})
+    upper = sorted({ancestor for path in paths for ancestor in list_ancestor_paths(path)})
     return [Staffed(*row) for row in db.session.execute(*_staffed(paths, upper, today, today + WARNED))]
 
 
@@ -308,11 +315,11 @@ def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date
     has_cycle = exists().where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
     term, other = RoleHolding, get_alias(RoleHolding, "ending")
     ending = select(other.person_id).where(other.until_on > today, other.until_on <= soon)
-    speaks = term.role == "contractor"
+    is_representative = term.role == "contractor"
     held = and_(
         term.place_id == Place.id,
         term.role.in_((*NEEDED, "admin", "contractor")),
-        or_(~speaks, term.person_id.in_(ending)),
+        or_(~is_representative, term.person_id.in_(ending)),
         term.from_on <= soon,
         or_(term.until_on.is_(None), and_(term.until_on > today, term.until_on > term.from_on)),
     )
@@ -321,7 +328,7 @@ def _staffed(below: Sequence[str], upper: Sequence[str], today: date, soon: date
         select(Place.path, Place.code, Place.name, has_cycle, term.role, *days, Person.id, Person.public_name)
         .select_from(Place)
         .outerjoin(term, held)
-        .outerjoin(Person, and_(speaks, Person.id == term.person_id))
+        .outerjoin(Person, and_(is_representative, Person.id == term.person_id))
         .where(Place.level != "grid", or_(in_or_below(Place.path, below), Place.path.in_(upper)))
         .distinct()
         .order_by(Place.path, Person.id)

@@ -103,7 +103,7 @@ def days_late(planned: datetime, begins: datetime, zone: ZoneInfo) -> int:
 
 def in_order(dates: list[datetime]) -> bool:
     """Return whether the dates are strictly increasing."""
-    return all(a < b for a, b in pairwise(dates))
+    return all(earlier < later for earlier, later in pairwise(dates))
 
 
 def window_open(starts_at: datetime, ends_at: datetime | None, now: datetime) -> bool:

@@ -139,36 +139,40 @@ def standing(
     gating = gates(notices, vote, now)
     if vote is not None and not vote.decided:
         return _voting(vote, now)
-    if vote is None and any(n.on_ballot for n in notices):
+    if vote is None and any(notice.on_ballot for notice in notices):
         return Standing(RESOLVE, "again")
-    for kind, station, words in (("D3", D3, "decided"), ("D2", D2, "agreed"), ("D1", D1, "shown")):
+    for kind, stage, status in (("D3", D3, "decided"), ("D2", D2, "agreed"), ("D1", D1, "shown")):
         if kind in gating:
-            return _behind(gating[kind], station, words, now)
+            return _behind(gating[kind], stage, status, now)
     return _proposing(phases["proposing"], gating.get("C1"), now)
 
 
 def _left_out(notices: Sequence[Posted]) -> tuple[int, ...]:
     """Return the stages an ended cycle never completed, judging by its notices and projects."""
-    posted = {n.kind for n in notices}
+    posted = {notice.kind for notice in notices}
     ended_by = {D1: "D1", DELIBERATE: "D2", D2: "D2", RESOLVE: "D3", D3: "D3"}
-    missed = tuple(station for station, kind in ended_by.items() if kind not in posted)
-    return missed if any(n.projects for n in notices) else (*missed, EXECUTE)
+    missed = tuple(stage for stage, kind in ended_by.items() if kind not in posted)
+    return missed if any(notice.projects for notice in notices) else (*missed, EXECUTE)
 
 
 def gates(notices: Sequence[Posted], vote: Vote | None, now: datetime) -> dict[str, Posted]:
     """Return, by notice kind, the public notice that decides whether a cycle may advance: the first released, else
     the first running, else the newest.
     """
-    found = {}
-    for kind in {n.kind for n in notices}:
-        alike = [n for n in notices if n.kind == kind and (kind != "D3" or _of_round(n, vote))]
+    by_kind = {}
+    for kind in {notice.kind for notice in notices}:
+        candidates = [
+            notice for notice in notices if notice.kind == kind and (kind != "D3" or _of_round(notice, vote))
+        ]
         # An overturned notice is posted again; a D2 only after the council has deliberated again.
-        alike = [n for n in alike if not n.set_aside] or ([] if kind == "D2" else alike[-1:])
-        passed = [n for n in alike if n.passed]
-        running = [n for n in alike if n.ends_at is not None and now < n.ends_at]
-        if alike:
-            found[kind] = (passed or running or alike[-1:])[0]
-    return found
+        candidates = [notice for notice in candidates if not notice.set_aside] or (
+            [] if kind == "D2" else candidates[-1:]
+        )
+        passed = [notice for notice in candidates if notice.passed]
+        running = [notice for notice in candidates if notice.ends_at is not None and now < notice.ends_at]
+        if candidates:
+            by_kind[kind] = (passed or running or candidates[-1:])[0]
+    return by_kind
 
 
 def _of_round(result: Posted, vote: Vote | None) -> bool:
@@ -199,33 +203,33 @@ def _voting(vote: Vote, now: datetime) -> Standing:
 _NEXT = {D1: (DELIBERATE, "deliberating"), D2: (RESOLVE, "preparing"), D3: (EXECUTE, "executing")}
 
 
-def _behind(notice: Posted, station: int, words: str, now: datetime) -> Standing:
+def _behind(notice: Posted, stage: int, status: str, now: datetime) -> Standing:
     """Return a cycle's progress at a public notice: the next stage if the notice is released, otherwise the stage
-    `station` and why it waits. `words` is the status key while the notice period runs.
+    `stage` and why it waits. `status` is the status key while the notice period runs.
     """
     if notice.passed:
-        return Standing(*_NEXT[station])
+        return Standing(*_NEXT[stage])
     if notice.held(now):
-        return Standing(station, "held")
+        return Standing(stage, "held")
     if notice.ends_at is not None and notice.ends_at <= now:
         if notice.days_owed:
-            return Standing(station, "notice_owed")
-        return Standing(station, "box_checked" if notice.box_checked else "letter_box")
-    return Standing(station, words, notice.ends_at)
+            return Standing(stage, "notice_owed")
+        return Standing(stage, "box_checked" if notice.box_checked else "letter_box")
+    return Standing(stage, status, notice.ends_at)
 
 
-def _proposing(window: Window, pack: Posted | None, now: datetime) -> Standing:
+def _proposing(window: Window, ruleset_notice: Posted | None, now: datetime) -> Standing:
     """Return a cycle's stage, status and deadline before its proposals go on public notice.
 
-    `window` is the proposing period and `pack` the public notice of the cycle rules.
+    `window` is the proposing period and `ruleset_notice` the public notice of the cycle rules.
     """
     starts, ends = window
-    if pack is not None and not pack.passed:
-        return _behind(pack, BEFORE, "pack", now)
+    if ruleset_notice is not None and not ruleset_notice.passed:
+        return _behind(ruleset_notice, BEFORE, "pack", now)
     if now < starts:
         return Standing(BEFORE, "soon", starts)
     if ends is None or now < ends:
-        held = pack is not None and pack.open_objections  # a paper objection found late
+        held = ruleset_notice is not None and ruleset_notice.open_objections  # a paper objection found late
         return Standing(PROPOSE, "held") if held else Standing(PROPOSE, "proposing", ends)
     return Standing(PROPOSE, "screening")
 

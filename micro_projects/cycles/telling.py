@@ -33,35 +33,35 @@ SOON = timedelta(days=3)
 def _untold(now: Moment) -> Select[Phase]:
     """Build the query for running proposing phases whose start or closing reminder has not been announced."""
 
-    def told(occasion: str) -> Exists:
+    def was_announced(occasion: str) -> Exists:
         """Return the SQL condition that `occasion` (the start or imminent end of proposing) was already announced
         to residents for the phase's cycle.
         """
         return exists().where(Announcement.key == cast(Phase.cycle_id, Text) + f"-{occasion}")
 
-    ends_soon = (Phase.ends_at <= now + SOON) & ~told("proposing-ends")
-    untold = ~told("proposing-began") | ends_soon
+    ends_soon = (Phase.ends_at <= now + SOON) & ~was_announced("proposing-ends")
+    unannounced = ~was_announced("proposing-began") | ends_soon
     return (
         select(Phase)
         .join(Cycle, Cycle.id == Phase.cycle_id)
         .where(Cycle.state == "open", Phase.name == "proposing", Phase.starts_at <= now, Phase.ends_at > now)
         .where(
-            case((untold, cycle_hooks.select_rule_pack_released()), else_=false())
+            case((unannounced, cycle_hooks.select_rule_pack_released()), else_=false())
         )  # evaluate the costly notice check last
     )
 
 
 def proposing(now: datetime) -> Iterator[Due]:
     """Yield a due job for each pending announcement that proposing has started or ends soon."""
-    open_ = db.session.scalars(_untold(now)).all()
-    due = {f"{one.cycle_id}-proposing-began": one.starts_at for one in open_}
+    phases = db.session.scalars(_untold(now)).all()
+    due = {f"{phase.cycle_id}-proposing-began": phase.starts_at for phase in phases}
     due |= {
-        f"{one.cycle_id}-proposing-ends": one.ends_at - SOON
-        for one in open_
-        if one.ends_at and one.ends_at - SOON <= now and one.ends_at - one.starts_at > 2 * SOON
+        f"{phase.cycle_id}-proposing-ends": phase.ends_at - SOON
+        for phase in phases
+        if phase.ends_at and phase.ends_at - SOON <= now and phase.ends_at - phase.starts_at > 2 * SOON
     }
-    told = announced([*due]) if due else set()
-    yield from (Due(key, at) for key, at in due.items() if key not in told)
+    announced_keys = announced([*due]) if due else set()
+    yield from (Due(key, at) for key, at in due.items() if key not in announced_keys)
 
 
 def tell(due: Due, now: datetime) -> None:

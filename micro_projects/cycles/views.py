@@ -50,11 +50,13 @@ def _begun(community: Place) -> PlanCycle:
     if budget_year := _get_batch_year():
         previous = actions.get_latest_batch(community, budget_year, now())
         return PlanCycle(data=starting(budget_year, today, previous.pack))
-    taken = {c.year for c in queries.of_place(community.id) if c.state != "dropped"}
-    year = next(one for one in count((today + LEAD).year) if one not in taken)
-    last = queries.find(community.code, year) or queries.before(community.id, year)
-    chosen = build_pack(community.preset, community.first_budget) if community.preset else build_pack()
-    return PlanCycle(data=starting(year, today, last.pack if last else chosen))
+    taken_years = {cycle.year for cycle in queries.of_place(community.id) if cycle.state != "dropped"}
+    year = next(candidate for candidate in count((today + LEAD).year) if candidate not in taken_years)
+    last_cycle = queries.find(community.code, year) or queries.before(community.id, year)
+    preset_ruleset = (
+        build_pack(community.preset, community.first_budget) if community.preset else build_pack()
+    )
+    return PlanCycle(data=starting(year, today, last_cycle.pack if last_cycle else preset_ruleset))
 
 
 def _get_batch_year() -> int | None:
@@ -111,15 +113,15 @@ def plan_post(place: str) -> Any:
 
 def _preview(form: PlanCycle, community: Place) -> str:
     """Render the preview of the planned cycle, highlighting changed rules."""
-    pack, before = form.pack(), _find_previous(form, community)
+    ruleset, before = form.pack(), _find_previous(form, community)
     return render_template(
         "cycles/preview.html",
         form=form,
         batch_of=_get_batch_year(),
         place=community,
         before=before,
-        changed=pack_table.changed(pack, before.pack if before else None),
-        parts=pack_table.parts(pack, before=before.pack if before else None),
+        changed=pack_table.changed(ruleset, before.pack if before else None),
+        parts=pack_table.parts(ruleset, before=before.pack if before else None),
     )
 
 

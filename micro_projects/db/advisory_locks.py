@@ -32,8 +32,8 @@ def turn_if_free(engine: Engine, whose: int) -> Iterator[bool]:
     """Try to take the advisory lock `whose` without waiting, and yield whether it was acquired (always true on
     SQLite).
     """
-    with long_turn_if_free(engine, whose) as keep:
-        yield keep is not None
+    with long_turn_if_free(engine, whose) as keep_alive:
+        yield keep_alive is not None
 
 
 @contextmanager
@@ -46,5 +46,5 @@ def long_turn_if_free(engine: Engine, whose: int) -> Iterator[Callable[[], objec
         yield lambda: None
         return
     with engine.connect() as connection:
-        ours = connection.scalar(select(func.pg_try_advisory_xact_lock(whose)))
-        yield partial(connection.scalar, select(1)) if ours else None
+        acquired = connection.scalar(select(func.pg_try_advisory_xact_lock(whose)))
+        yield partial(connection.scalar, select(1)) if acquired else None

@@ -26,8 +26,8 @@ def reserve_ids(model: Any, count: int) -> Sequence[int]:
     if db.engine.dialect.name == "sqlite":
         first = (db.session.scalar(select(func.max(table.c.id))) or 0) + 1
         return range(first, first + count)
-    taken = text("SELECT nextval(pg_get_serial_sequence(:name, 'id')) FROM generate_series(1, :count)")
-    return db.session.scalars(taken, {"name": table.name, "count": count}).all()
+    statement = text("SELECT nextval(pg_get_serial_sequence(:name, 'id')) FROM generate_series(1, :count)")
+    return db.session.scalars(statement, {"name": table.name, "count": count}).all()
 
 
 def encode_instant(at: datetime) -> Any:
@@ -47,35 +47,40 @@ def insert_rows(model: Any, columns: str, rows: Sequence[tuple[Any, ...]]) -> No
     assert set(columns.split()) <= set(table.c.keys())
     names = [connection.dialect.identifier_preparer.quote(name) for name in columns.split()]
     if connection.dialect.name == "sqlite":
-        into = f"INSERT INTO {table.name} ({', '.join(names)}) VALUES "  # noqa: S608  # nosec B608 - names of ours
-        places = f"({', '.join('?' * len(names))})"
-        whole = len(rows) - len(rows) % AT_ONCE
-        if whole:
-            many = [tuple(chain.from_iterable(rows[at : at + AT_ONCE])) for at in range(0, whole, AT_ONCE)]
-            connection.exec_driver_sql(into + ", ".join([places] * AT_ONCE), many)
-        if rows[whole:]:
-            connection.exec_driver_sql(into + places, rows[whole:])
+        insert_sql = f"INSERT INTO {table.name} ({', '.join(names)}) VALUES "  # noqa: S608  # nosec B608 - names of ours
+        placeholders = f"({', '.join('?' * len(names))})"
+        batched_count = len(rows) - len(rows) % AT_ONCE
+        if batched_count:
+            batches = [
+                tuple(chain.from_iterable(rows[start : start + AT_ONCE]))
+                for start in range(0, batched_count, AT_ONCE)
+            ]
+            connection.exec_driver_sql(insert_sql + ", ".join([placeholders] * AT_ONCE), batches)
+        if rows[batched_count:]:
+            connection.exec_driver_sql(insert_sql + placeholders, rows[batched_count:])
         return
-    said, failure = (
+    copy_sql, failure = (
         f"COPY {table.name} ({', '.join(names)}) FROM STDIN",
         connection.dialect.loaded_dbapi.Error,
     )
     try:
         cursor: Any = connection.connection.cursor()
-        with cursor, cursor.copy(said) as copy:
+        with cursor, cursor.copy(copy_sql) as copy:
             for row in rows:
                 copy.write_row(row)
     except failure as error:  # wrap it as SQLAlchemy does for ordinary statements
         if lost := connection.dialect.is_disconnect(error, connection.connection, None):
             connection.invalidate(error)  # otherwise the rollback fails too and masks this error
-        raise DBAPIError.instance(said, None, error, failure, connection_invalidated=lost) from error
+        raise DBAPIError.instance(copy_sql, None, error, failure, connection_invalidated=lost) from error
 
 
 def grown(*models: Any) -> None:
     """Refresh PostgreSQL's planner statistics after a bulk load of these models. Call outside a write transaction."""
     if db.engine.dialect.name == "postgresql":
         db.session.rollback()
-        db.session.execute(text(f"ANALYZE (SKIP_LOCKED) {', '.join(one.__table__.name for one in models)}"))
+        db.session.execute(
+            text(f"ANALYZE (SKIP_LOCKED) {', '.join(model.__table__.name for model in models)}")
+        )
         db.session.commit()
 
 
@@ -89,17 +94,17 @@ def insert_few(
     if connection.dialect.name == "sqlite":
         connection.execute(_into_sqlite(table, tuple(rows[0]), key), rows)
     else:
-        last = {tuple(row[name] for name in key): row for row in rows}.values() if key else rows
-        said = json.dumps(list(last), default=_as_postgresql_reads)
-        connection.execute(_into_postgresql(table, tuple(rows[0]), key), {"rows": said})
+        distinct_rows = {tuple(row[name] for name in key): row for row in rows}.values() if key else rows
+        rows_json = json.dumps(list(distinct_rows), default=_as_postgresql_reads)
+        connection.execute(_into_postgresql(table, tuple(rows[0]), key), {"rows": rows_json})
 
 
 @cache
 def _into_sqlite(table: Table, columns: tuple[str, ...], key: tuple[str, ...]) -> Executable:
     """Build SQLite's INSERT for `insert_few`, as an upsert if `key` is given."""
-    into = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
-    others = {name: into.excluded[name] for name in columns if name not in key}
-    return into.on_conflict_do_update(index_elements=key, set_=others) if key else into
+    statement = sqlite.insert(table).inline().values({name: bindparam(name) for name in columns})
+    updates = {name: statement.excluded[name] for name in columns if name not in key}
+    return statement.on_conflict_do_update(index_elements=key, set_=updates) if key else statement
 
 
 @cache
@@ -107,10 +112,10 @@ def _into_postgresql(table: Table, columns: tuple[str, ...], key: tuple[str, ...
     """Build PostgreSQL's INSERT from a JSON array for `insert_few`, as an upsert if `key` is given."""
     names = ", ".join(columns)
     rows = f"json_populate_recordset(CAST(NULL AS {table.name}), CAST(:rows AS json))"
-    into = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
-    others = ", ".join(f"{name} = excluded.{name}" for name in columns if name not in key)
-    instead = f" ON CONFLICT ({', '.join(key)}) DO UPDATE SET {others}"  # nosec B608 - names of ours
-    return text(into + instead if key else into)
+    insert_sql = f"INSERT INTO {table.name} ({names}) SELECT {names} FROM {rows}"  # noqa: S608  # nosec B608 - names of ours
+    updates = ", ".join(f"{name} = excluded.{name}" for name in columns if name not in key)
+    conflict_clause = f" ON CONFLICT ({', '.join(key)}) DO UPDATE SET {updates}"  # nosec B608 - names of ours
+    return text(insert_sql + conflict_clause if key else insert_sql)
 
 
 def _as_postgresql_reads(value: bytes | datetime) -> str:

@@ -29,12 +29,12 @@ def configure_engine(engine: Engine) -> Engine:
     return engine
 
 
-def _connect(dialect: Dialect, record: Any, given: list[Any], named: dict[str, Any]) -> Any:
+def _connect(dialect: Dialect, record: Any, args: list[Any], kwargs: dict[str, Any]) -> Any:
     """Handle SQLAlchemy's `do_connect`: prepare the SQLite file, or open a PostgreSQL connection."""
     if dialect.name == "sqlite":
-        sqlite.before_connecting(given[0])
+        sqlite.before_connecting(args[0])
         return None  # let SQLAlchemy connect as usual
-    return _postgresql().Connection.to(named)
+    return _postgresql().Connection.to(kwargs)
 
 
 def _connected(connection: Any, record: Any) -> None:
@@ -46,10 +46,10 @@ def _connected(connection: Any, record: Any) -> None:
 def _begun(connection: Connection) -> None:
     """Emit the BEGIN statement that suits the connection's execution options."""
     options = connection.get_execution_options()
-    write, sqlite_ = bool(options.get("write")), connection.dialect.name == "sqlite"
-    if options.get("alone") and (sqlite_ or connection.connection.direct):
+    write, is_sqlite = bool(options.get("write")), connection.dialect.name == "sqlite"
+    if options.get("alone") and (is_sqlite or connection.connection.direct):
         return
-    if sqlite_:
+    if is_sqlite:
         sqlite.before_beginning(connection.connection, write=write, shared=bool(options.get("shared")))
         connection.exec_driver_sql("BEGIN IMMEDIATE" if write else "BEGIN")
     else:

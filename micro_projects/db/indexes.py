@@ -25,7 +25,7 @@ def limit_column_statistics(*columns: QueryableAttribute[Any]) -> None:
     With a complete list of values, the planner assumes that a new one is absent and picks a nested loop: half a
     minute for a round's turnout.
     """
-    for one in columns:
-        said = f"ALTER TABLE {one.table.name} ALTER COLUMN {one.name} SET STATISTICS 1"
-        told = sa.DDL(said)  # type: ignore[no-untyped-call]
-        event.listen(one.table, "after_create", told.execute_if(dialect="postgresql"))
+    for column in columns:
+        sql = f"ALTER TABLE {column.table.name} ALTER COLUMN {column.name} SET STATISTICS 1"
+        ddl = sa.DDL(sql)  # type: ignore[no-untyped-call]
+        event.listen(column.table, "after_create", ddl.execute_if(dialect="postgresql"))

@@ -25,12 +25,12 @@ def _one_at_a_time(find: Callable[P, M]) -> Callable[P, M]:
     os.register_at_fork(before=lock.acquire, after_in_parent=lock.release, after_in_child=lock.release)
 
     @wraps(find)
-    def locked(*args: P.args, **kwargs: P.kwargs) -> M:
+    def call_locked(*args: P.args, **kwargs: P.kwargs) -> M:
         """Call SQLAlchemy's column lookup while holding the lock."""
         with lock:
             return find(*args, **kwargs)
 
-    return locked
+    return call_locked
 
 
 WriteableColumnCollection.corresponding_column = _one_at_a_time(  # type: ignore[method-assign]

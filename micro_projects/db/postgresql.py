@@ -72,22 +72,22 @@ def begin(write: bool, *, direct: bool = False, one_moment: bool = False) -> str
     the write lock.
     """
     level = "REPEATABLE READ" if one_moment and not write else "READ COMMITTED"
-    begun = f"BEGIN ISOLATION LEVEL {level} READ WRITE;"
+    begin_sql = f"BEGIN ISOLATION LEVEL {level} READ WRITE;"
     if direct:
-        return begun + _patience(IDLE_SECONDS) * write
-    return begun + _told(IDLE_SECONDS if write else READING_SECONDS)
+        return begin_sql + _patience(IDLE_SECONDS) * write
+    return begin_sql + _told(IDLE_SECONDS if write else READING_SECONDS)
 
 
-def _told(idle: int) -> str:
+def _told(idle_seconds: int) -> str:
     """Return PostgreSQL's ``SET LOCAL`` statements for all per-transaction settings, with this idle timeout in
     seconds.
     """
-    return _ALWAYS + _patience(idle)
+    return _ALWAYS + _patience(idle_seconds)
 
 
-def _patience(idle: int) -> str:
+def _patience(idle_seconds: int) -> str:
     """Return the SQL that sets the lock timeout and this idle timeout in seconds."""
-    return f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';SET LOCAL idle_in_transaction_session_timeout = '{idle}s'"
+    return f"SET LOCAL lock_timeout = '{LOCK_SECONDS}s';SET LOCAL idle_in_transaction_session_timeout = '{idle_seconds}s'"
 
 
 class Turn(NamedTuple):
@@ -103,10 +103,10 @@ def acquire_write_lock(connection: sa.Connection, shared: bool) -> None:
 
     Shared transactions look rows up by key, so they use generic plans instead of replanning for each value.
     """
-    how = "_shared" if shared else ""
+    lock_suffix = "_shared" if shared else ""
     plans = ", set_config('plan_cache_mode', 'force_generic_plan', true)" if shared else ""
     row = connection.exec_driver_sql(
-        f"SELECT pg_advisory_xact_lock{how}({ACTS}), pg_current_xact_id()::text,"
+        f"SELECT pg_advisory_xact_lock{lock_suffix}({ACTS}), pg_current_xact_id()::text,"
         f" pg_postmaster_start_time()::text, clock_timestamp()::text{plans}"
     ).one()
     driver = connection.connection.driver_connection
@@ -135,32 +135,32 @@ class Connection(psycopg.Connection[Any]):
 
         It uses autocommit, as BEGIN is sent explicitly, and prepares statements only if direct.
         """
-        given = {**NETWORK, "application_name": "micro-projects", **arguments}
-        given |= {"client_encoding": "utf8", "autocommit": True, "prepare_threshold": None}
+        options = {**NETWORK, "application_name": "micro-projects", **arguments}
+        options |= {"client_encoding": "utf8", "autocommit": True, "prepare_threshold": None}
         try:
-            made = cls.connect(**given)
+            connection = cls.connect(**options)
         # report an unknown option like any other connection failure
-        except psycopg.ProgrammingError as wrong:
-            raise psycopg.OperationalError(str(wrong)) from wrong
-        made.direct = made.execute(f"SELECT pg_backend_pid();{_AND_BACK}").fetchone() == (
-            made.info.backend_pid,
+        except psycopg.ProgrammingError as error:
+            raise psycopg.OperationalError(str(error)) from error
+        connection.direct = connection.execute(f"SELECT pg_backend_pid();{_AND_BACK}").fetchone() == (
+            connection.info.backend_pid,
         )
-        if made.direct:
-            made.execute(
+        if connection.direct:
+            connection.execute(
                 _told(READING_SECONDS).replace("SET LOCAL", "SET").replace("'on', true", "'on', false")
             )
-            made.execute(_QUICK_TO_PACK)
-            made.prepare_threshold = PREPARE_AFTER
-        made.again = partial(psycopg.connect, **given)
-        return made
+            connection.execute(_QUICK_TO_PACK)
+            connection.prepare_threshold = PREPARE_AFTER
+        connection.again = partial(psycopg.connect, **options)
+        return connection
 
     def commit(self) -> None:
         """Commit. If the connection is lost, reconnect and treat a transaction that did commit as a success."""
-        turn, self.turn = self.turn, None
+        transaction, self.turn = self.turn, None
         try:
             super().commit()
         except psycopg.Error:
-            if turn is None or not self.closed or not is_written(turn, self.again):
+            if transaction is None or not self.closed or not is_written(transaction, self.again):
                 raise
 
     def rollback(self) -> None:
@@ -177,14 +177,14 @@ def is_written(turn: Turn, connect: Callable[[], psycopg.Connection[Any]]) -> bo
     until = time.monotonic() + ASKING_SECONDS
     while time.monotonic() < until:
         try:
-            with connect() as asked:
-                found = _ask(asked, turn)
+            with connect() as connection:
+                committed = _ask(connection, turn)
         except Unanswered:
             raise
         except psycopg.OperationalError:
-            found = None  # the server or network is still down
-        if found is not None:
-            return found
+            committed = None  # the server or network is still down
+        if committed is not None:
+            return committed
         time.sleep(0.2)
     raise Unanswered("the connection was lost at COMMIT, and the server does not say what became of it")
 
@@ -202,15 +202,15 @@ _END = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_xid
 
 def _ask(asked: psycopg.Connection[Any], turn: Turn) -> bool | None:
     """Return whether the transaction committed, or None if it is still in progress. May raise `Unanswered`."""
-    known = turn._asdict()
+    parameters = turn._asdict()
     try:
-        state, same = asked.execute(_ASK, known).fetchone() or (None, False)
+        state, same_server = asked.execute(_ASK, parameters).fetchone() or (None, False)
     except psycopg.errors.InvalidParameterValue:
         return False  # the id is in the future, so this server never saw the transaction
-    if state == "in progress" and same:
-        asked.execute(_END, known)  # end the backend to force a commit or an abort, then check again
+    if state == "in progress" and same_server:
+        asked.execute(_END, parameters)  # end the backend to force a commit or an abort, then check again
         return None
-    if state is None or (state == "committed" and not same):
+    if state is None or (state == "committed" and not same_server):
         raise Unanswered("the server was started anew at COMMIT, and cannot say what became of it")
     return bool(state == "committed")
 
@@ -237,31 +237,31 @@ def faults(connection: sa.Connection, *, making: bool) -> Iterator[str]:
 
     With `making`, also check the right to change the schema.
     """
-    at = connection.exec_driver_sql(_LOOK).one()
-    if at.version < 130000:
-        yield f"PostgreSQL {at.version // 10000} is too old; 13 or newer is needed"
-    if at.encoding != "UTF8":
+    server = connection.exec_driver_sql(_LOOK).one()
+    if server.version < 130000:
+        yield f"PostgreSQL {server.version // 10000} is too old; 13 or newer is needed"
+    if server.encoding != "UTF8":
         yield (
-            f"the database {at.name} is encoded in {at.encoding}, which cannot hold what people write; make one with: "
-            f"createdb --encoding=UTF8 --locale=C.UTF-8 --template=template0 --owner={at.role} NAME"
+            f"the database {server.name} is encoded in {server.encoding}, which cannot hold what people write; make one with: "
+            f"createdb --encoding=UTF8 --locale=C.UTF-8 --template=template0 --owner={server.role} NAME"
         )
-    if at.replication != "origin":
+    if server.replication != "origin":
         yield (
-            f"session_replication_role is {at.replication}, so the guards in the database are asleep; "
-            f"reset it for the role {at.role} and the database {at.name}"
+            f"session_replication_role is {server.replication}, so the guards in the database are asleep; "
+            f"reset it for the role {server.role} and the database {server.name}"
         )
-    if at.elsewhere:
-        yield f"the tables are in the schema {at.elsewhere}; they belong in public: ALTER TABLE … SET SCHEMA public"
-    if making and at.owner:
+    if server.elsewhere:
+        yield f"the tables are in the schema {server.elsewhere}; they belong in public: ALTER TABLE … SET SCHEMA public"
+    if making and server.owner:
         yield (
-            f"tables belong to the role {at.owner}, so {at.role} cannot change them; connect as {at.owner}, "
-            f"or let its owner say: REASSIGN OWNED BY {at.owner} TO {at.role}"
+            f"tables belong to the role {server.owner}, so {server.role} cannot change them; connect as {server.owner}, "
+            f"or let its owner say: REASSIGN OWNED BY {server.owner} TO {server.role}"
         )
-    if making and not at.makes:
+    if making and not server.makes:
         yield (
-            f"the role {at.role} may not make tables in the schema public; let the owner of the database say: "
-            f"ALTER DATABASE {at.name} OWNER TO {at.role}, and on PostgreSQL 14 or older: "
-            f"GRANT ALL ON SCHEMA public TO {at.role}"
+            f"the role {server.role} may not make tables in the schema public; let the owner of the database say: "
+            f"ALTER DATABASE {server.name} OWNER TO {server.role}, and on PostgreSQL 14 or older: "
+            f"GRANT ALL ON SCHEMA public TO {server.role}"
         )
 
 

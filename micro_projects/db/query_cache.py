@@ -42,39 +42,43 @@ def built_once(build: Callable[P, S]) -> Callable[P, tuple[S, dict[str, object]]
     each cached per variant: the roles and number of rolls of an argument named ``actor``, the length of one named
     ``below`` (area paths), and the values of keyword-only arguments.
     """
-    expects = signature(build)
-    names = tuple(expects.parameters)
-    seen = tuple(name for name, one in expects.parameters.items() if one.kind is one.KEYWORD_ONLY)
+    build_signature = signature(build)
+    names = tuple(build_signature.parameters)
+    keyword_names = tuple(
+        name
+        for name, parameter in build_signature.parameters.items()
+        if parameter.kind is parameter.KEYWORD_ONLY
+    )
 
     @lru_cache(maxsize=KINDS_OF_PEOPLE)
-    def statement(kind: _Kind | None, paths: int | None, *shown: Any) -> S:
+    def build_variant(kind: _Kind | None, paths: int | None, *keyword_values: Any) -> S:
         """Build the cached statement for one variant (actor's roles, number of paths, keyword values), with bind
         parameters for the other arguments.
         """
-        places: dict[str, Any] = {name: bindparam(name) for name in names}
-        places.update(zip(seen, shown, strict=True))
+        arguments: dict[str, Any] = {name: bindparam(name) for name in names}
+        arguments.update(zip(keyword_names, keyword_values, strict=True))
         if kind:
-            places["actor"] = _anybody(*kind)
+            arguments["actor"] = _anybody(*kind)
         if paths is not None:
-            places["below"] = [bindparam(f"below_{n}") for n in range(paths)]
-        return _keyed(cast(Callable[..., S], build)(**places))
+            arguments["below"] = [bindparam(f"below_{index}") for index in range(paths)]
+        return _keyed(cast(Callable[..., S], build)(**arguments))
 
     @wraps(build)
-    def given(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, object]]:
+    def bind_arguments(*args: P.args, **kwargs: P.kwargs) -> tuple[S, dict[str, object]]:
         """Return the cached statement for these arguments and the values of its bind parameters."""
         values: dict[str, Any] = dict(zip(names, args, strict=False), **kwargs)
         if len(args) + len(kwargs) != len(names):
-            expects.bind(*args, **kwargs)  # raises TypeError for a wrong call
+            build_signature.bind(*args, **kwargs)  # raises TypeError for a wrong call
         kind = paths = None
         if (actor := values.pop("actor", None)) is not None:
             kind = tuple(holding.role for holding in actor.holdings), len(actor.rolls)
             values |= _of(actor)
         if (below := values.pop("below", None)) is not None:
             paths = len(below)
-            values |= {f"below_{n}": path for n, path in enumerate(below)}
-        return statement(kind, paths, *map(values.pop, seen)), values
+            values |= {f"below_{index}": path for index, path in enumerate(below)}
+        return build_variant(kind, paths, *map(values.pop, keyword_names)), values
 
-    return given
+    return bind_arguments
 
 
 def _keyed(statement: S) -> S:
@@ -90,26 +94,34 @@ def _keyed(statement: S) -> S:
 def _anybody(roles: tuple[str, ...], rolls: int) -> Actor:
     """Return an `Actor` with these roles whose ids and paths are bind parameters."""
 
-    def one(name: str) -> Any:
+    def bind_field(name: str) -> Any:
         """Return the SQL bind parameter that stands for this field of the actor."""
         return bindparam(f"actor_{name}")
 
     return Actor(
-        one("id"),
+        bind_field("id"),
         "",
-        tuple(Holding(role, one(f"place_{n}"), one(f"path_{n}")) for n, role in enumerate(roles)),
-        tuple(OnRoll(one(f"entry_{n}"), one(f"home_{n}"), one(f"home_path_{n}")) for n in range(rolls)),
+        tuple(
+            Holding(role, bind_field(f"place_{index}"), bind_field(f"path_{index}"))
+            for index, role in enumerate(roles)
+        ),
+        tuple(
+            OnRoll(
+                bind_field(f"entry_{index}"), bind_field(f"home_{index}"), bind_field(f"home_path_{index}")
+            )
+            for index in range(rolls)
+        ),
     )
 
 
 def _of(actor: Actor) -> dict[str, Any]:
     """Return an actor's ids and area paths as values for the ``actor_*`` bind parameters of a cached query."""
     values: dict[str, Any] = {"actor_id": actor.person_id}
-    for n, holding in enumerate(actor.holdings):
-        values |= {f"actor_place_{n}": holding.place_id, f"actor_path_{n}": holding.path}
-    for n, roll in enumerate(actor.rolls):
-        values |= {f"actor_entry_{n}": roll.entry_id, f"actor_home_{n}": roll.place_id}
-        values[f"actor_home_path_{n}"] = roll.path
+    for index, holding in enumerate(actor.holdings):
+        values |= {f"actor_place_{index}": holding.place_id, f"actor_path_{index}": holding.path}
+    for index, roll in enumerate(actor.rolls):
+        values |= {f"actor_entry_{index}": roll.entry_id, f"actor_home_{index}": roll.place_id}
+        values[f"actor_home_path_{index}"] = roll.path
     return values
 
 
@@ -120,9 +132,9 @@ def get_alias(model: type[M], part: str) -> type[M]:
     Within one statement, the same `part` refers to the same alias.
     """
     if (model, part) not in _ALIASES:
-        made = aliased(model)
-        inspect(made).selectable.c  # noqa: B018 - its columns are made before another thread sees it
-        _ALIASES.setdefault((model, part), made)  # if two threads race, both get the first alias
+        alias = aliased(model)
+        inspect(alias).selectable.c  # noqa: B018 - its columns are made before another thread sees it
+        _ALIASES.setdefault((model, part), alias)  # if two threads race, both get the first alias
     return cast("type[M]", _ALIASES[model, part])
 
 
@@ -131,7 +143,7 @@ def as_text(build: Callable[..., SelectBase], dialect: Dialect, **types: TypeEng
 
     For long queries of plain columns that run on every request.
     """
-    built = build(**{name: literal_column(f":{name}", type_) for name, type_ in types.items()})
-    said = text(str(built.compile(dialect=dialect, compile_kwargs={"literal_binds": True})))
-    bound = said.bindparams(*(bindparam(name, type_=type_) for name, type_ in types.items()))
-    return bound.columns(*(literal_column(f"c{n}") for n in range(len(built.selected_columns))))
+    query = build(**{name: literal_column(f":{name}", type_) for name, type_ in types.items()})
+    sql = text(str(query.compile(dialect=dialect, compile_kwargs={"literal_binds": True})))
+    bound = sql.bindparams(*(bindparam(name, type_=type_) for name, type_ in types.items()))
+    return bound.columns(*(literal_column(f"c{index}") for index in range(len(query.selected_columns))))

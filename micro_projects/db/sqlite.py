@@ -105,8 +105,8 @@ def _turn(database: str | None) -> Iterator[None]:
     """Hold the exclusive file lock that serialises writers."""
     path = Path(f"{database}.queue")
     open_to_group(path)
-    with path.open("a", encoding="utf-8") as turn:
-        fcntl.flock(turn, fcntl.LOCK_EX)
+    with path.open("a", encoding="utf-8") as lock_file:
+        fcntl.flock(lock_file, fcntl.LOCK_EX)
         yield
 
 
@@ -169,6 +169,6 @@ def open_to_group(path: Path) -> None:
         return
     if not path.exists():
         path.touch()
-    found = path.stat()
-    if found.st_uid == os.geteuid() and found.st_mode & 0o060 != 0o060:
-        path.chmod(stat.S_IMODE(found.st_mode) | 0o060)
+    file_stat = path.stat()
+    if file_stat.st_uid == os.geteuid() and file_stat.st_mode & 0o060 != 0o060:
+        path.chmod(stat.S_IMODE(file_stat.st_mode) | 0o060)

@@ -108,8 +108,8 @@ def once_written(do: Callable[[], None]) -> None:
 @event.listens_for(db.session, "after_commit")
 def _written(session: Session) -> None:
     """Run the `once_written` callbacks after a commit."""
-    for do in session.info.pop(_LATER, ()):
-        do()
+    for callback in session.info.pop(_LATER, ()):
+        callback()
 
 
 @event.listens_for(db.session, "after_soft_rollback")

@@ -29,16 +29,16 @@ def add_check_trigger(
     """Register a trigger that rejects `when` (``UPDATE``, ``DELETE`` or ``INSERT``) on `table` if the condition on
     NEW/OLD is true.
     """
-    of = f" OF {columns}" if columns else ""
+    column_clause = f" OF {columns}" if columns else ""
     message = f"{name} refused"
     returned = "OLD" if when == "DELETE" else "NEW"
     add_trigger(
         name,
         table,
-        f"CREATE TRIGGER {name} BEFORE {when}{of} ON {table} WHEN {sqlite_if} "
+        f"CREATE TRIGGER {name} BEFORE {when}{column_clause} ON {table} WHEN {sqlite_if} "
         f"BEGIN SELECT RAISE(ABORT, '{message}'); END",
         f"BEGIN IF {postgres_if or sqlite_if} THEN RAISE EXCEPTION '{message}'; END IF; RETURN {returned}; END",
-        f"BEFORE {when}{of} ON {table} FOR EACH ROW",
+        f"BEFORE {when}{column_clause} ON {table} FOR EACH ROW",
     )
 
 
@@ -73,7 +73,7 @@ def enforce_transitions(table: str, machine: Machine) -> None:
     1).
     """
     MACHINES[table] = machine
-    pairs = ", ".join(f"'{a}>{b}'" for a, b in machine.pairs())
+    pairs = ", ".join(f"'{source}>{target}'" for source, target in machine.pairs())
     add_check_trigger(
         f"{table}_steps",
         table,

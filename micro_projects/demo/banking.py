@@ -77,13 +77,13 @@ def bring_statement(stage: Stage, fee: Money = ZERO) -> None:
     """
     finance, today = stage.by("finance"), stage.clock.at.astimezone(ZONE).date()
     with stage.app.app_context():
-        file, unnamed = _statement(today, fee)
-    understood = finance.submit(
+        file, without_code = _statement(today, fee)
+    preview = finance.submit(
         f"{HERE}/statements/new", "/new", files={"file": ("statement.csv", file, "text/csv")}
     )
-    page = finance.send(understood, "/new")
+    page = finance.send(preview, "/new")
     stage.step("X7", "导入银行对账单，逐笔核对", page)
-    for number, movement in unnamed:
+    for number, movement in without_code:
         finance.submit(f"{page.path}/{number}", what=movement.key, reason="与拨款通知书核对一致。")
 
 
@@ -95,20 +95,22 @@ def _statement(today: date, fee: Money) -> tuple[bytes, list[tuple[int, Movement
     place = places.place(COMMUNITY)
     last = next(iter(statements.statements(place.id, limit=1)), None)
     balance = last.closing if last else ZERO
-    moved = sorted(ledger_queries.movements(place.path), key=lambda m: m.on if not m.code else today)
-    rows, unnamed = [], []
-    for number, one in enumerate(moved, 1):
-        balance += one.amount
-        if not one.code:
-            unnamed.append((number, one))
-        out, in_ = (-one.amount, ZERO) if one.amount < ZERO else (ZERO, one.amount)
-        on = today if one.code else one.on
-        rows.append(_row(on, out, in_, balance, "转账", one.code, f"{today:%Y%m%d}{number:03d}"))
+    movements = sorted(
+        ledger_queries.movements(place.path), key=lambda movement: movement.on if not movement.code else today
+    )
+    rows, without_code = [], []
+    for number, movement in enumerate(movements, 1):
+        balance += movement.amount
+        if not movement.code:
+            without_code.append((number, movement))
+        debit, credit = (-movement.amount, ZERO) if movement.amount < ZERO else (ZERO, movement.amount)
+        on = today if movement.code else movement.on
+        rows.append(_row(on, debit, credit, balance, "转账", movement.code, f"{today:%Y%m%d}{number:03d}"))
     if fee:
         rows.append(_row(today, fee, ZERO, balance - fee, "账户管理费", "", f"{today:%Y%m%d}900"))
-    return "\n".join([f"账号：{OWN}", HEADINGS, *rows]).encode("gb18030"), unnamed
+    return "\n".join([f"账号：{OWN}", HEADINGS, *rows]).encode("gb18030"), without_code
 
 
-def _row(on: date, out: Money, in_: Money, balance: Money, text: str, code: str, serial: str) -> str:
+def _row(on: date, debit: Money, credit: Money, balance: Money, text: str, code: str, serial: str) -> str:
     """Format one CSV line of the demo's bank statement."""
-    return f"{on},{out.plain()},{in_.plain()},{balance.plain()},,{text},{code},{serial}"
+    return f"{on},{debit.plain()},{credit.plain()},{balance.plain()},,{text},{code},{serial}"

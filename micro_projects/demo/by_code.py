@@ -27,14 +27,14 @@ def vote(stage: Stage, code: str, choices: list[str]) -> None:
 
 def _by_letter(stage: Stage, code: str, voters: list[tuple[str, str]], choices: list[str]) -> None:
     """Demo step: print voting letters for `voters` and cast a vote with the first code."""
-    worker, here = stage.by("worker1"), f"/rounds/{code}/letters"
-    printed = []
+    worker, letters_url = stage.by("worker1"), f"/rounds/{code}/letters"
+    voting_codes = []
     for household, entry in voters:
-        page = worker.submit(here, "/find", household=household)
-        printed += letter.codes(worker.send(page, "/one", entry=entry).file)
-    stage.step("P11", f"给没有账号的居民印投票信 {len(printed)} 封", here)
+        page = worker.submit(letters_url, "/find", household=household)
+        voting_codes += letter.codes(worker.send(page, "/one", entry=entry).file)
+    stage.step("P11", f"给没有账号的居民印投票信 {len(voting_codes)} 封", letters_url)
     visitor = stage.by("")
-    _cast(visitor, visitor.submit("/vote", code=printed[0]), choices)
+    _cast(visitor, visitor.submit("/vote", code=voting_codes[0]), choices)
     stage.step("P11", "一位居民凭投票信投票", "/vote")
 
 
@@ -49,17 +49,17 @@ def _at_booth(stage: Stage, code: str, voter: tuple[str, str], choices: list[str
     )
     tablet = _read(TABLET, shift)
     household, entry = voter
-    given = worker.send(worker.send(shift, "/find", household=household), "/check-in", entry=entry)
+    check_in_page = worker.send(worker.send(shift, "/find", household=household), "/check-in", entry=entry)
     visitor = stage.by("")
-    _cast(visitor, visitor.submit(tablet, code=_read(ONE_TIME, given)), choices)
+    _cast(visitor, visitor.submit(tablet, code=_read(ONE_TIME, check_in_page)), choices)
     stage.step("P11", "投票点签到一人，在平板上投票", shift)
 
 
-def _read(shape: re.Pattern[str], page: Page) -> str:
-    """Return the first match of `shape` in the page's text."""
-    found = shape.search(page.text)
-    assert found, page.text
-    return found[0]
+def _read(pattern: re.Pattern[str], page: Page) -> str:
+    """Return the first match of `pattern` in the page's text."""
+    match = pattern.search(page.text)
+    assert match, page.text
+    return match[0]
 
 
 def _cast(visitor: Visitor, ballot: Page, choices: list[str]) -> None:

@@ -57,17 +57,17 @@ def recalled(stage: Stage, code: str) -> Work:
     supervisors = executing.supervisors(stage, code)
     with stage.app.app_context():
         project = projects.project(code)
-        signed = projects.contract(project.id) or projects.newest_contract(project.id)
-        assert signed is not None, f"{code} has no contract"
-        first, last = (one.amount for one in projects.milestones(signed.id))
+        contract = projects.contract(project.id) or projects.newest_contract(project.id)
+        assert contract is not None, f"{code} has no contract"
+        first, last = (milestone.amount for milestone in projects.milestones(contract.id))
         return Work(
             code,
             project.title,
             project.approved,
             contractor,
             supervisors,
-            signed.amount,
-            signed.advance,
+            contract.amount,
+            contract.advance,
             (first, last),
             len(projects.payments(project.id)),
         )

@@ -37,10 +37,10 @@ def _move(stage: Stage, code: str, login: str, text: str, kind: str) -> None:
     stage.by(login).submit(f"/sessions/{code}/seat", "/motions", text=text, kind=kind)
 
 
-def _press(stage: Stage, code: str, login: str, ending: str) -> None:
-    """Demo step: submit, as a council member, the first motion form whose URL ends with `ending`."""
+def _press(stage: Stage, code: str, login: str, url_suffix: str) -> None:
+    """Demo step: submit, as a council member, the first motion form whose URL ends with `url_suffix`."""
     member = stage.by(login)
     page = member.get(f"/sessions/{code}/seat")
-    action = first(page, f"/sessions/{code}/motions/", ending)
+    action = first(page, f"/sessions/{code}/motions/", url_suffix)
     assert action is not None, page.text
     member.send(page, action)

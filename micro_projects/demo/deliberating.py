@@ -19,13 +19,13 @@ def discuss(stage: Stage, code: str) -> None:
     page = stage.by("resident22").submit(
         path, "/comments", stance="improve", text="扶手请做双层，一米一和七十公分，孩子也够得着。"
     )
-    own = page.link("/revise")
+    revise_url = page.link("/revise")
     stage.by("resident27").submit(
         thread, "/replies", text="我家老人也一样。下雨天坡上打滑，最好先把防滑条贴上。"
     )
     stage.clock.forward(timedelta(minutes=15))
     stage.by("resident22").submit(
-        own, "/revise", text="扶手请做双层，九十公分和六十五公分，孩子和坐轮椅的人都够得着。"
+        revise_url, "/revise", text="扶手请做双层，九十公分和六十五公分，孩子和坐轮椅的人都够得着。"
     )
     stage.by("resident23").submit(
         path, "/comments", stance="ask-worker", text="施工要几天？期间老人从哪里进出？"
@@ -39,8 +39,8 @@ def amend(stage: Stage, code: str, author: str) -> None:
     """Demo step: amend a proposal's text as its author."""
     page = stage.by(author).get(f"/proposals/{code}/amend")
     form = page.form("/amend", frozenset({"wish"}))
-    better = f"{form.values['wish']}灯具用暖光，避免直射低层住户窗户。"
-    page = stage.by(author).send(page, "/amend", wish=better)
+    amended_text = f"{form.values['wish']}灯具用暖光，避免直射低层住户窗户。"
+    page = stage.by(author).send(page, "/amend", wish=amended_text)
     stage.step("P7", "提案人修改文本，旧版保留", page)
 
 
@@ -50,11 +50,11 @@ def opine(stage: Stage, code: str, price: int, counted: tuple[str, str, int] = (
     officer.submit(
         f"/proposals/{code}/opinion/feasibility", favourable="yes", explanation="到现场看过，做法可行。"
     )
-    what, unit, number = counted
-    each = price * 7 // 10 // number
+    item, unit, number = counted
+    unit_price = price * 7 // 10 // number
     officer.submit(
         f"/proposals/{code}/opinion/price",
-        items=f"{what}，{unit}，{number}，{each}\n人工和安装，项，1，{price - each * number}",
+        items=f"{item}，{unit}，{number}，{unit_price}\n人工和安装，项，1，{price - unit_price * number}",
         explanation="材料价按三家询价取中，人工按本季信息价。",
     )
     page = officer.submit(
@@ -85,14 +85,14 @@ def meet_conditions(stage: Stage, code: str) -> None:
     """Demo step: record a proposal's risk assessment, owner's consent and maintenance commitment (P10)."""
     worker = stage.by("worker1")
     aspects = {f"{name}-likelihood": "0" for name in ASPECTS}
-    for name, (likely, bad, *words) in RISKS.items():
-        aspects |= {f"{name}-likelihood": likely, f"{name}-severity": bad}
+    for name, (likelihood, severity, *texts) in RISKS.items():
+        aspects |= {f"{name}-likelihood": likelihood, f"{name}-severity": severity}
         aspects |= {
             f"{name}-{field}": text
-            for field, text in zip(("affected", "harm", "measure"), words, strict=True)
+            for field, text in zip(("affected", "harm", "measure"), texts, strict=True)
         }
     stage.by("officer").submit(f"/proposals/{code}/risk/assess", who="街道平安办", **aspects)
-    signed = stage.clock.at.date().isoformat()
+    signed_on = stage.clock.at.date().isoformat()
     worker.submit(
         f"/proposals/{code}/conditions/consent",
         files={"document": ("consent.jpg", picture(code, 90), "image/jpeg")},
@@ -101,7 +101,7 @@ def meet_conditions(stage: Stage, code: str) -> None:
         site="三号楼前公共部位",
         conditions="同意在公共部位实施，完工后恢复地面。",
         signed_by="王建国",
-        signed_on=signed,
+        signed_on=signed_on,
     )
     worker.submit(
         f"/proposals/{code}/conditions/maintainer",
@@ -112,6 +112,6 @@ def meet_conditions(stage: Stage, code: str) -> None:
         starts_on=f"{stage.clock.at.year + 1}-06-01",
         conditions="接收管养，费用列入日常维护。",
         signed_by="李敏",
-        signed_on=signed,
+        signed_on=signed_on,
     )
     stage.step("P10", "风险、合法性、产权人同意、管养单位齐备", f"/proposals/{code}/conditions")

@@ -38,8 +38,8 @@ def play_last_year(stage: Stage, present: datetime) -> None:
     password = hash_password(stage.password)
     with stage.app.app_context(), begin_write() as at:
         found(at, password)
-        for one in (GUIYUAN, MEILIN, ZHUYUAN):
-            found_another(one, at, password)
+        for cast in (GUIYUAN, MEILIN, ZHUYUAN):
+            found_another(cast, at, password)
     start, year = stage.clock.at, _began(LIANHUA, present).year - 1
     stories: list[tuple[Cast, datetime, side_by_side.Story]] = [
         (LIANHUA, start, lambda part: Year(part, year).play())
@@ -109,8 +109,11 @@ def _voting(stage: Stage) -> None:
     stations.to_council(year)
     stations.to_vote(year)
     stage.go(stage.clock.at + timedelta(hours=10))
-    liked = year.in_state("on_ballot")
+    ballot_codes = year.in_state("on_ballot")
     for n, login in enumerate(resolving.VOTERS[:VOTED]):
         resolving.cast(
-            stage, f"{year.code}-R1", login, [liked[n % len(liked)], liked[(n * n + 1) % len(liked)]]
+            stage,
+            f"{year.code}-R1",
+            login,
+            [ballot_codes[n % len(ballot_codes)], ballot_codes[(n * n + 1) % len(ballot_codes)]],
         )

@@ -39,7 +39,9 @@ def _compile_pattern() -> re.Pattern[str]:
 def translate_html(html: str) -> str:
     """Return a page with the demo's texts in English."""
     english = load_translations()
-    return _compile_pattern().sub(lambda m: str(escape(english[m["text"]])) if m["text"] else m[0], html)
+    return _compile_pattern().sub(
+        lambda match: str(escape(english[match["text"]])) if match["text"] else match[0], html
+    )
 
 
 def translate_response(response: Response) -> Response:

@@ -30,16 +30,18 @@ def evaluate(
     for n, work in enumerate(works):
         base = f"/projects/{work.code}"
         for k, login in enumerate(_drawn(stage, work.code)[:ANSWERS]):
-            good = k > n % 3
+            satisfied = k > n % 3
             stage.by(login).submit(
-                f"{base}/evaluate", solved="yes" if good else "no", satisfaction="5" if good else "3"
+                f"{base}/evaluate",
+                solved="yes" if satisfied else "no",
+                satisfaction="5" if satisfied else "3",
             )
         if n == 0:
             _by_telephone(stage, base, caller)
             _on_paper(stage, work.code)
         stage.step("X10", "抽签请来的居民评价", f"{base}/evaluation")
-    done = ("closed", "closed_with_reservations")
-    stage.until(lambda: all(state(stage, w.code) in done for w in works), 40, "projects are closed")
+    closed_states = ("closed", "closed_with_reservations")
+    stage.until(lambda: all(state(stage, w.code) in closed_states for w in works), 40, "projects are closed")
     for work in works:
         page = stage.by("worker1").submit(
             f"/library/{work.code}/lesson", "/lesson", lesson=lessons[work.code]
@@ -50,21 +52,21 @@ def evaluate(
 def draw(stage: Stage, works: Sequence[Work]) -> None:
     """Demo step: enter the public numbers for the random draws of the projects' evaluators."""
     stage.until(lambda: len(_lots(stage, works)) >= len(works), 60, "the lots are prepared")
-    while lots := _lots(stage, works):
-        stage.go(max(stage.clock.at, lots[0].number_due_at + timedelta(hours=12)))
-        lot = f"/lots/{lots[0].code}"
+    while draws := _lots(stage, works):
+        stage.go(max(stage.clock.at, draws[0].number_due_at + timedelta(hours=12)))
+        draw_url = f"/lots/{draws[0].code}"
         for login in ("worker1", "affairs"):
-            stage.by(login).submit(lot, "/number", number="582")
-        drawn = len(lots) - len(_lots(stage, works))
-        stage.step("X10", f"一个公开号码抽出{drawn}个项目的评价居民", lot)
+            stage.by(login).submit(draw_url, "/number", number="582")
+        drawn_count = len(draws) - len(_lots(stage, works))
+        stage.step("X10", f"一个公开号码抽出{drawn_count}个项目的评价居民", draw_url)
 
 
 def _lots(stage: Stage, works: Sequence[Work]) -> Sequence[Lot]:
     """Return the projects' evaluation draws that still await their number."""
     with stage.app.app_context():
-        mine = [projects.project(work.code).id for work in works]
+        project_ids = [projects.project(work.code).id for work in works]
         query = select(Lot).where(
-            Lot.purpose == "evaluation", Lot.second_entered_by.is_(None), Lot.subject_id.in_(mine)
+            Lot.purpose == "evaluation", Lot.second_entered_by.is_(None), Lot.subject_id.in_(project_ids)
         )
         return db.session.scalars(query.order_by(Lot.id)).all()
 
@@ -72,10 +74,10 @@ def _lots(stage: Stage, works: Sequence[Work]) -> Sequence[Lot]:
 def _drawn(stage: Stage, code: str) -> list[str]:
     """Return the script logins of the residents drawn to evaluate a project, in draw order."""
     with stage.app.app_context():
-        made = queries.newest(projects.project(code).id)
-        assert made is not None
-        people = [line.person_id for line in queries.lines(made.id)]
-        logins = {a.person_id: a.login for a in db.session.scalars(select(Account))}
+        evaluation = queries.newest(projects.project(code).id)
+        assert evaluation is not None
+        people = [line.person_id for line in queries.lines(evaluation.id)]
+        logins = {account.person_id: account.login for account in db.session.scalars(select(Account))}
         parts = [logins.get(person, "").removeprefix(stage.cast.mark) for person in people]
         return [part for part in parts if part.startswith("resident")]
 
@@ -91,9 +93,9 @@ def _by_telephone(stage: Stage, base: str, caller: str) -> None:
 def _on_paper(stage: Stage, code: str) -> None:
     """Demo step: enter one paper evaluation questionnaire."""
     with stage.app.app_context():
-        made = queries.newest(projects.project(code).id)
-        assert made is not None
-        slip = queries.silent(made.id)[-1].asked.slip
+        evaluation = queries.newest(projects.project(code).id)
+        assert evaluation is not None
+        slip = queries.silent(evaluation.id)[-1].asked.slip
     page = stage.by("worker2").submit(
         f"/projects/{code}/evaluation/enter", "/enter", who=slip, solved="yes", satisfaction="4"
     )

@@ -94,17 +94,17 @@ def draw_supervisors(stage: Stage, works: Sequence[Work]) -> None:
             login = VOLUNTEERS[(n + 2 * k) % len(VOLUNTEERS)]
             stage.by(login).submit(f"/projects/{work.code}/supervise", "/supervise", declared="y")
     stage.pass_days(7)
-    lots = []
+    draw_urls = []
     due = stage.clock.at + timedelta(days=1)
     for work in works:
-        lots.append(prepare_draw(stage, work.code, due))
+        draw_urls.append(prepare_draw(stage, work.code, due))
     stage.go(due + timedelta(hours=1))
-    for work, lot in zip(works, lots, strict=True):
+    for work, draw_url in zip(works, draw_urls, strict=True):
         for login in ("worker1", "affairs"):
-            stage.by(login).submit(lot, "/number", number="407")
+            stage.by(login).submit(draw_url, "/number", number="407")
         work.supervisors = supervisors(stage, work.code)
         stage.by(work.supervisors[0]).submit(f"/projects/{work.code}/supervise/guide", "/guide")
-        stage.step("X2", f"公开抽签产生监督员 {len(work.supervisors)} 人", lot)
+        stage.step("X2", f"公开抽签产生监督员 {len(work.supervisors)} 人", draw_url)
 
 
 def prepare_draw(stage: Stage, code: str, due: datetime) -> str:
@@ -123,8 +123,8 @@ def supervisors(stage: Stage, code: str) -> list[str]:
     from micro_projects.extensions import db
 
     with stage.app.app_context():
-        drawn = sorted(project_hooks.find_project_supervisors(projects.project(code).id))
-        logins = [db.session.get_one(Account, person).login for person in drawn]
+        person_ids = sorted(project_hooks.find_project_supervisors(projects.project(code).id))
+        logins = [db.session.get_one(Account, person).login for person in person_ids]
         return [login.removeprefix(stage.cast.mark) for login in logins]
 
 
@@ -178,8 +178,10 @@ def award(stage: Stage, work: Work) -> None:
 def choose_bidder(stage: Stage, work: Work) -> None:
     """Demo step: award a project whose bids are open to the lowest bidder."""
     page = stage.by("officer").get(f"/projects/{work.code}/award")
-    firm = page.form("/award", frozenset({"contractor"})).choices["contractor"][0]
-    page = stage.by("officer").send(page, "/award", contractor=firm, reason="报价最低，两年内无不良记录。")
+    contractor = page.form("/award", frozenset({"contractor"})).choices["contractor"][0]
+    page = stage.by("officer").send(
+        page, "/award", contractor=contractor, reason="报价最低，两年内无不良记录。"
+    )
     work.contractor, work.contract = awarded(stage, work.code)
     stage.step("X3", "三家报价当众开启，确定中选单位并公示", page)
 
@@ -191,8 +193,8 @@ def awarded(stage: Stage, code: str) -> tuple[str, Money]:
     with stage.app.app_context():
         award = projects.award(projects.project(code).id)
         assert award is not None
-        firm = db.session.get_one(Contractor, award.contractor_id)
-        return db.session.get_one(Account, firm.person_id).login, award.amount
+        contractor = db.session.get_one(Contractor, award.contractor_id)
+        return db.session.get_one(Account, contractor.person_id).login, award.amount
 
 
 def contract(stage: Stage, works: Sequence[Work]) -> None:
@@ -243,16 +245,16 @@ def pay(stage: Stage, claims: Sequence[tuple[Work, str, Money]], pause: timedelt
     advancing the clock by `pause` between them (X7).
     """
     paths = []
-    for work, what, amount in claims:
+    for work, purpose, amount in claims:
         work.payments += 1
         invoice = f"{stage.cast.number}{work.code[-3:]}{stage.clock.at:%y%m}{work.payments:02d}"
-        request_payment(stage, work, what, amount, invoice)
+        request_payment(stage, work, purpose, amount, invoice)
         paths.append(f"/projects/{work.code}/payments/{work.payments}")
     stage.go(stage.clock.at + pause)
     for path in paths:
         stage.by("worker2").submit(path, "/verify")
     stage.go(stage.clock.at + pause)
-    for path, (_work, _what, amount) in zip(paths, claims, strict=True):
+    for path, (_work, _purpose, amount) in zip(paths, claims, strict=True):
         page = stage.by("finance").submit(path, "/release")
         stage.step("X7", f"拨付 {amount}，三人经手", page)
 
@@ -319,7 +321,7 @@ def verify_milestone(stage: Stage, work: Work, number: int) -> None:
 
 def vary(stage: Stage, work: Work) -> None:
     """Demo step: take a 12% cost variation through the council, the officer and its notice (X6)."""
-    more = Money(work.contract.fen * 12 // 100 // 100 * 100)
+    increase = Money(work.contract.fen * 12 // 100 // 100 * 100)
     page = stage.by("worker1").get(f"/projects/{work.code}/vary")
     last = page.form("/vary", frozenset({"milestone"})).choices["milestone"][-1]
     stage.by("worker1").send(
@@ -327,15 +329,15 @@ def vary(stage: Stage, work: Work) -> None:
         "/vary",
         milestone=last,
         direction="more",
-        amount=more.plain(),
+        amount=increase.plain(),
         days="5",
         reason="开挖后发现旧管线，需要改道并加固基础。",
     )
     session = meeting.hold(stage, stage.cast.code, lambda text: (14, 1, 1))
     stage.by("officer").submit(f"/projects/{work.code}/variation", "/variation")
     proposing.see_through(stage, f"{work.code}-E6")
-    work.parts = (work.parts[0], work.parts[1] + more)
-    stage.step("X6", f"追加 {more}：议事会表决、街道确认、公示", f"/sessions/{session}")
+    work.parts = (work.parts[0], work.parts[1] + increase)
+    stage.step("X6", f"追加 {increase}：议事会表决、街道确认、公示", f"/sessions/{session}")
 
 
 def accept(stage: Stage, works: Sequence[Work], *, rectified: Work | None) -> None:

@@ -42,8 +42,8 @@ def forget(engine: Engine) -> None:
     """Delete the database's contents, including its tables, so the demo can be filled again."""
     if engine.dialect.name == "sqlite":
         engine.dispose()
-        for ending in ("", "-wal", "-shm"):
-            Path(f"{engine.url.database}{ending}").unlink(missing_ok=True)
+        for suffix in ("", "-wal", "-shm"):
+            Path(f"{engine.url.database}{suffix}").unlink(missing_ok=True)
     else:
         from micro_projects.ops import migrations
 
@@ -70,7 +70,7 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
         or inspect(engine).get_table_names()
     ):
         return False
-    mark = _begin(settings)
+    marker = _begin(settings)
     forget(engine)
     database, files = Path(str(engine.url.database)), Path(settings.storage_url)
     clock.set(snapshot.unpack(settings.home, {snapshot.DATABASE: database, snapshot.FILES: files}))
@@ -79,34 +79,34 @@ def load(app: Flask, migrate: Callable[[], None]) -> bool:
     if settings.demo_password != snapshot.PASSWORD:
         with begin_write():
             db.session.execute(update(Account).values(password_hash=hash_password(settings.demo_password)))
-    mark.unlink()
+    marker.unlink()
     return True
 
 
 def go_on(app: Flask) -> None:
     """Resume the demo's clock from the scheduler's last tick, so time stands still while it is not served."""
     home: Path = app.extensions["settings"].home
-    clock, ticked = app.extensions["clock"], home / TICK_MARK
+    clock, tick_marker = app.extensions["clock"], home / TICK_MARK
     moving.forget(home)
-    if isinstance(clock, KeptClock) and clock.file.exists() and ticked.exists():
-        clock.set(_ticked_at(clock, ticked))
+    if isinstance(clock, KeptClock) and clock.file.exists() and tick_marker.exists():
+        clock.set(_ticked_at(clock, tick_marker))
 
 
 def skip_to(app: Flask, at: datetime) -> None:
     """Advance the demo's own clock to `at`, unless it is already past that time or is fixed."""
-    clock, ticked = app.extensions["clock"], app.extensions["settings"].home / TICK_MARK
+    clock, tick_marker = app.extensions["clock"], app.extensions["settings"].home / TICK_MARK
     if not isinstance(clock, KeptClock):
         return
-    was_served = ticked.exists()
-    if at > (_ticked_at(clock, ticked) if was_served else clock.now()):
+    was_served = tick_marker.exists()
+    if at > (_ticked_at(clock, tick_marker) if was_served else clock.now()):
         moving.Served(clock.file, app).set(at)
         if was_served:
-            ticked.touch()  # otherwise `go_on` would rewind it by the downtime
+            tick_marker.touch()  # otherwise `go_on` would rewind it by the downtime
 
 
-def _ticked_at(clock: KeptClock, mark: Path) -> datetime:
+def _ticked_at(clock: KeptClock, marker: Path) -> datetime:
     """Return the demo time of the scheduler's last tick, from the marker file's modification time."""
-    return datetime.fromtimestamp(mark.stat().st_mtime, UTC) + clock.offset
+    return datetime.fromtimestamp(marker.stat().st_mtime, UTC) + clock.offset
 
 
 def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> datetime:
@@ -119,7 +119,7 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
 
     settings, present = app.extensions["settings"], app.extensions["clock"]
     now = present.now()
-    mark = _begin(settings)
+    marker = _begin(settings)
     clock = ManualClock(district.morning(now - district.BEFORE))
     app.extensions["clock"] = clock
     stage = Stage(app, clock, lambda: browser(app), settings.demo_password, say)
@@ -135,7 +135,7 @@ def play(app: Flask, say: Callable[[str], object] = lambda line: None) -> dateti
     with app.app_context(), begin_write():
         _mark_old_notifications_read(clock.at)
     moving.write_stands(app)
-    mark.unlink()
+    marker.unlink()
     return clock.at
 
 
@@ -152,18 +152,18 @@ def _begin(settings: Settings) -> Path:
     """Before the demo is filled, create a marker file that says so and move old log signing keys aside; return the
     marker's path. Raises `WrongSetting` if the keys may belong to a real installation.
     """
-    mark: Path = settings.home / BEGUN
+    marker: Path = settings.home / BEGUN
     in_use = settings.shared or (settings.home / SERVED).exists()
-    is_demos = mark.exists() or (settings.home / positions.STANDS).exists()
+    is_demos = marker.exists() or (settings.home / positions.STANDS).exists()
     if in_use and not is_demos and log_keys.files(settings.keys):
         raise WrongSetting(
             f"{settings.keys} holds a district's keys, which the demo would replace; "
             "give it a MICRO_PROJECTS_HOME of its own, and no MICRO_PROJECTS_SHARED. "
             "If they are only an earlier demo's, move that folder away"
         )
-    mark.touch()
+    marker.touch()
     log_keys.set_aside(settings.keys)
-    return mark
+    return marker
 
 
 def browser(app: Flask) -> httpx.Client:

@@ -102,11 +102,15 @@ def found(now: datetime, password_hash: str) -> Founded:
     """Create the demo district's areas, map, calendar, rolls, accounts and public log in the caller's transaction,
     and return the area ids. Every account gets `password_hash`.
     """
-    made = {place.code: place for place in first_day.add_places(CLOCK_ACTOR, _PLACES, {}, now).values()}
-    district, subdistrict, community, other = (made[code] for code in ("QH", "FT", COMMUNITY, OTHER))
-    grids = [place for place in made.values() if place.level == "grid"]
-    drawn = map_rules.read(MAP.read_bytes(), {grid.code for grid in grids})
-    map_actions.put_map(CLOCK_ACTOR, community, drawn, now)
+    places_by_code = {
+        place.code: place for place in first_day.add_places(CLOCK_ACTOR, _PLACES, {}, now).values()
+    }
+    district, subdistrict, community, other = (
+        places_by_code[code] for code in ("QH", "FT", COMMUNITY, OTHER)
+    )
+    grids = [place for place in places_by_code.values() if place.level == "grid"]
+    drawing = map_rules.read(MAP.read_bytes(), {grid.code for grid in grids})
+    map_actions.put_map(CLOCK_ACTOR, community, drawing, now)
     first_day.begin_calendar(YEARS, now)
     _offices(_OFFICES, 500, now, password_hash)
     _roll(LIANHUA, community, grids, now, password_hash)
@@ -117,15 +121,21 @@ def found(now: datetime, password_hash: str) -> Founded:
 
 def found_another(of: Cast, now: datetime, password_hash: str) -> None:
     """Add another demo community with its staff, council and roll."""
-    own, grids = (*_OWN[:2], of.name), range(1, 5)
-    new = [
-        NewPlace(own, of.code, of.name_en, of.address, of.phone),
-        *(NewPlace((*own, f"第{n}网格"), f"{of.code}-G{n}", f"Grid {n}") for n in grids),
+    name_path, grids = (*_OWN[:2], of.name), range(1, 5)
+    new_places = [
+        NewPlace(name_path, of.code, of.name_en, of.address, of.phone),
+        *(NewPlace((*name_path, f"第{n}网格"), f"{of.code}-G{n}", f"Grid {n}") for n in grids),
     ]
-    made = first_day.add_places(CLOCK_ACTOR, new, place_queries.by_names(), now)
+    created_places = first_day.add_places(CLOCK_ACTOR, new_places, place_queries.by_names(), now)
     offices = [(of.login(login), role, of.code) for login, role, place in _OFFICES if place == COMMUNITY]
     _offices(offices, of.first_name + 350, now, password_hash)
-    _roll(of, made[own], [made[one.key] for one in new[1:]], now, password_hash)
+    _roll(
+        of,
+        created_places[name_path],
+        [created_places[grid.key] for grid in new_places[1:]],
+        now,
+        password_hash,
+    )
 
 
 def _actor(login: str, now: datetime) -> Actor:
@@ -146,10 +156,12 @@ def _offices(
     offices: Sequence[tuple[str, str, str]], first_name: int, now: datetime, password_hash: str
 ) -> None:
     """Demo setup: create a person, account and role holding for each (login, role, area code)."""
-    named = dict(zip([login for login, _, _ in offices], names(len(offices), first_name), strict=True))
+    names_by_login = dict(
+        zip([login for login, _, _ in offices], names(len(offices), first_name), strict=True)
+    )
     since = now.astimezone(ZONE).date().replace(month=1, day=1)
     for login, role, place_code in offices:
-        person = people_actions.add_person(CLOCK_ACTOR, named[login], now, in_full=True)
+        person = people_actions.add_person(CLOCK_ACTOR, names_by_login[login], now, in_full=True)
         db.session.add(Account(person_id=person.id, login=login, password_hash=password_hash, epoch=0))
         people_actions.add_role_holding(
             CLOCK_ACTOR, place_queries.place(place_code).id, person.id, role, since, None, now
@@ -161,17 +173,17 @@ _BANDS = ("35_49", "50_64", "18_34", "65_up", "35_49", None)
 """Age bands assigned in rotation; one in six is unknown."""
 
 
-def _roll(of: Cast, community: Place, grids: Sequence[Place], now: datetime, password_hash: str) -> None:
+def _roll(cast: Cast, community: Place, grids: Sequence[Place], now: datetime, password_hash: str) -> None:
     """Demo setup: create a community's roll, with accounts for the scripted residents and council members."""
     logins = [f"resident{n:02d}" for n in range(1, RESIDENTS + 1)]
     logins += [f"council{n:02d}" for n in range(1, COUNCIL + 1)]
     since = now.astimezone(ZONE).date().replace(month=1, day=1)
     admin = _actor("admin", now)
-    for n, name in enumerate(names(len(logins) + ROLL_WITHOUT_ACCOUNT, of.first_name)):
+    for n, name in enumerate(names(len(logins) + ROLL_WITHOUT_ACCOUNT, cast.first_name)):
         login = logins[n] if n < len(logins) else ""
         council = login.startswith("council")
         person = people_actions.add_person(
-            CLOCK_ACTOR, name, now, in_full=council, national_id=of.identity(n), phone=f"000{n:08d}"
+            CLOCK_ACTOR, name, now, in_full=council, national_id=cast.identity(n), phone=f"000{n:08d}"
         )
         people_actions.enrol(
             community.id,
@@ -183,25 +195,33 @@ def _roll(of: Cast, community: Place, grids: Sequence[Place], now: datetime, pas
             sex=("female", "male")[n % 2],
         )
         if login:
-            own = of.login(login)
-            db.session.add(Account(person_id=person.id, login=own, password_hash=password_hash, epoch=0))
+            full_login = cast.login(login)
+            db.session.add(
+                Account(person_id=person.id, login=full_login, password_hash=password_hash, epoch=0)
+            )
         if council:
             _council_member(admin, community, grids, n - RESIDENTS, person.id, since, now)
     db.session.flush()
 
 
 def _council_member(
-    admin: Actor, community: Place, grids: Sequence[Place], n: int, person_id: int, since: date, now: datetime
+    admin: Actor,
+    community: Place,
+    grids: Sequence[Place],
+    seat_index: int,
+    person_id: int,
+    since: date,
+    now: datetime,
 ) -> None:
-    """Demo setup: create council seat `n`, appoint the person and declare their interests (except for the last
+    """Demo setup: create council seat `seat_index`, appoint the person and declare their interests (except for the last
     member).
     """
-    kind, name, chosen, interest, text = _SEATS[n % len(_SEATS)]
+    kind, name, selection_method, interest, text = _SEATS[seat_index % len(_SEATS)]
     grid = grids[int(name[1]) - 1] if kind == "grid" else None
-    seat = seat_actions.add_seat(admin, community, n + 1, kind, name, grid, since, now)
+    seat = seat_actions.add_seat(admin, community, seat_index + 1, kind, name, grid, since, now)
     until = since.replace(year=since.year + 5)
-    members.add_member(admin, community, person_id, seat, chosen, since, until, now)
-    if n + 1 < COUNCIL:
+    members.add_member(admin, community, person_id, seat, selection_method, since, until, now)
+    if seat_index + 1 < COUNCIL:
         member = people_queries.actor(person_id, now)
         assert member is not None
         interest_actions.declare(member, community, interest, text, now)

@@ -21,8 +21,10 @@ def codes(pdf: bytes) -> list[str]:
     streams = [_unpacked(match[1]) for match in _STREAM.finditer(pdf)]
     fonts = [dict(_GLYPH.findall(stream)) for stream in streams if b"beginbfchar" in stream]
     lines = [_glyphs(line[1]) for stream in streams for line in _LINE.finditer(stream)]
-    read = ("".join(_sign(font, glyph) for glyph in line) for line in lines for font in fonts)
-    return [line for line in read if base32.is_valid_code(base32.normalize_code(line), LETTER_LENGTH)]
+    decoded_lines = ("".join(_sign(font, glyph) for glyph in line) for line in lines for font in fonts)
+    return [
+        line for line in decoded_lines if base32.is_valid_code(base32.normalize_code(line), LETTER_LENGTH)
+    ]
 
 
 def _unpacked(stream: bytes) -> bytes:
@@ -43,9 +45,9 @@ def _glyphs(line: bytes) -> list[bytes]:
     return [raw[n : n + 2].hex().upper().encode() for n in range(0, len(raw), 2)]
 
 
-def _escaped(found: re.Match[bytes]) -> bytes:
+def _escaped(match: re.Match[bytes]) -> bytes:
     """Decode one backslash escape in a PDF string."""
-    return bytes([int(found[1], 8)]) if found[1].isdigit() else _NAMED.get(found[1], found[1])
+    return bytes([int(match[1], 8)]) if match[1].isdigit() else _NAMED.get(match[1], match[1])
 
 
 def _sign(font: dict[bytes, bytes], glyph: bytes) -> str:

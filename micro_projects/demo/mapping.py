@@ -44,6 +44,6 @@ def _pixel(stage: Stage, position: tuple[int, int]) -> tuple[int, int]:
     with stage.app.app_context():
         map_ = map_queries.in_force(places.place(stage.cast.code).id)
     assert map_ is not None
-    to = map_.drawing.to
-    x, y = to.place(*position)
-    return x * SIZES[0] // to.width, y * SIZES[0] // to.width
+    projection = map_.drawing.to
+    x, y = projection.place(*position)
+    return x * SIZES[0] // projection.width, y * SIZES[0] // projection.width

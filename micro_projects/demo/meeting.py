@@ -65,8 +65,8 @@ def check_in(stage: Stage, code: str, present: int = PRESENT) -> None:
     page = moderator.get(chair)
     form = page.form(f"/sessions/{code}/attendance")
     online = stage.by("council01")
-    here = form.choices["member"]
-    moderator.send(page, f"/sessions/{code}/attendance", member=here[1:present], channel="in_person")
+    members = form.choices["member"]
+    moderator.send(page, f"/sessions/{code}/attendance", member=members[1:present], channel="in_person")
     online.submit(f"/sessions/{code}/seat", f"/sessions/{code}/attendance")
 
 
@@ -75,11 +75,11 @@ def decide_all(stage: Stage, code: str, wish: Wish, debate: Debate | None = None
     moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
     while True:
         page = moderator.get(chair)
-        opening = first(page, f"/sessions/{code}/items/", "/open")
-        if opening is None:
+        open_url = first(page, f"/sessions/{code}/items/", "/open")
+        if open_url is None:
             return
-        page = moderator.send(page, opening)
-        if code.endswith("-S01") and opening.endswith("/items/1/open"):
+        page = moderator.send(page, open_url)
+        if code.endswith("-S01") and open_url.endswith("/items/1/open"):
             page = speak(stage, code)
         if debate is not None and first(page, f"/sessions/{code}/motions/", "/call") is None:
             debate(stage, code)
@@ -94,12 +94,12 @@ def put_first(stage: Stage, code: str, said: int = 6) -> None:
     moderator = stage.by("moderator")
     page = moderator.get(f"/sessions/{code}/chair")
     for start, end in (("items", "/open"), ("motions", "/call")):
-        pressed = first(page, f"/sessions/{code}/{start}/", end)
-        assert pressed is not None, page.text
-        page = moderator.send(page, pressed)
-    recording = first(page, f"/sessions/{code}/motions/", "/votes")
-    assert recording is not None, page.text
-    moderator.send(page, recording, member=page.form(recording).choices["member"][:said], choice="yes")
+        action = first(page, f"/sessions/{code}/{start}/", end)
+        assert action is not None, page.text
+        page = moderator.send(page, action)
+    votes_url = first(page, f"/sessions/{code}/motions/", "/votes")
+    assert votes_url is not None, page.text
+    moderator.send(page, votes_url, member=page.form(votes_url).choices["member"][:said], choice="yes")
 
 
 def go_on(stage: Stage, code: str, wish: Wish, dice: str = "254163") -> None:
@@ -120,12 +120,12 @@ def speak(stage: Stage, code: str) -> Page:
         page = stage.by(login).get(seat)
         if first(page, f"/sessions/{code}/speeches", ""):
             stage.by(login).send(page, f"/sessions/{code}/speeches", kind="speech")
-    while giving := first(moderator.get(chair), f"/sessions/{code}/speeches/", "/give"):
-        page = moderator.submit(chair, giving)
+    while give_url := first(moderator.get(chair), f"/sessions/{code}/speeches/", "/give"):
+        page = moderator.submit(chair, give_url)
         stage.clock.forward(timedelta(seconds=95))
-        ending = first(page, f"/sessions/{code}/speeches/", "/end")
-        assert ending is not None, page.text
-        moderator.submit(chair, ending)
+        end_url = first(page, f"/sessions/{code}/speeches/", "/end")
+        assert end_url is not None, page.text
+        moderator.submit(chair, end_url)
     return moderator.get(chair)
 
 
@@ -133,27 +133,27 @@ def vote(stage: Stage, code: str, page: Page, wish: Wish) -> None:
     """Demo step: call the council's vote on the open motion, record the (yes, no, abstain) counts that `wish`
     returns and declare the result.
     """
-    calling = first(page, f"/sessions/{code}/motions/", "/call")
-    assert calling is not None, page.text
+    call_url = first(page, f"/sessions/{code}/motions/", "/call")
+    assert call_url is not None, page.text
     counts = wish(page.text)
-    called = stage.by("moderator").send(page, calling)
+    vote_page = stage.by("moderator").send(page, call_url)
     stage.stand(f"/sessions/{code}")
-    record(stage, code, called, counts)
+    record(stage, code, vote_page, counts)
 
 
 def record(stage: Stage, code: str, page: Page, counts: Counts) -> None:
     """Demo step: record the (yes, no, abstain) counts for the motion being voted on and declare the result."""
     moderator, chair = stage.by("moderator"), f"/sessions/{code}/chair"
-    recording = first(page, f"/sessions/{code}/motions/", "/votes")
-    if recording is None:
+    votes_url = first(page, f"/sessions/{code}/motions/", "/votes")
+    if votes_url is None:
         return  # too few members remain, so the item was passed on
     for choice, count in zip(("yes", "no", "abstain"), counts, strict=True):
-        waiting = page.form(recording).choices.get("member", []) if first(page, recording, "") else []
+        waiting = page.form(votes_url).choices.get("member", []) if first(page, votes_url, "") else []
         if count and waiting:
-            page = moderator.send(page, recording, member=waiting[:count], choice=choice)
-    declaring = first(moderator.get(chair), f"/sessions/{code}/motions/", "/declare")
-    assert declaring is not None
-    moderator.submit(chair, declaring)
+            page = moderator.send(page, votes_url, member=waiting[:count], choice=choice)
+    declare_url = first(moderator.get(chair), f"/sessions/{code}/motions/", "/declare")
+    assert declare_url is not None
+    moderator.submit(chair, declare_url)
 
 
 def sign(stage: Stage, code: str, dice: str) -> None:
@@ -164,14 +164,14 @@ def sign(stage: Stage, code: str, dice: str) -> None:
     for login in ("moderator", "affairs"):
         stage.by(login).submit(minutes, f"/sessions/{code}/lot-number", number=dice)
     stage.by("moderator").submit(minutes, f"/sessions/{code}/sign")
-    signed = 1
+    signatures = 1
     for n in range(1, 22):
         member = stage.by(f"council{n:02d}")
         page = member.get(minutes)
-        if signed < 3 and first(page, f"/sessions/{code}/sign", ""):
+        if signatures < 3 and first(page, f"/sessions/{code}/sign", ""):
             member.send(page, f"/sessions/{code}/sign")
-            signed += 1
-        if signed == 3:
+            signatures += 1
+        if signatures == 3:
             return
 
 

@@ -40,8 +40,8 @@ def write_stands(app: Flask) -> None:
     """Write each demo community's current phase to a JSON file in the home folder, which the demo banner reads."""
     from micro_projects.demo import stations
 
-    found = [asdict(one) for one in stations.survey(app)]
-    body = json.dumps(found, ensure_ascii=False).encode()
+    records = [asdict(position) for position in stations.survey(app)]
+    body = json.dumps(records, ensure_ascii=False).encode()
     atomic_file.write_atomically(app.extensions["settings"].home / STANDS, body, 0o644)
 
 
@@ -122,13 +122,15 @@ def _play(app: Flask, place: str, person_id: int | None) -> None:
     settings = app.extensions["settings"]
     progress: Path = settings.home / PROGRESS
 
-    def say(line: str) -> None:
+    def log_progress(line: str) -> None:
         """Append a line to the demo simulation's progress file."""
-        with progress.open("a", encoding="utf-8") as told:
-            told.write(f"{line}\n")
+        with progress.open("a", encoding="utf-8") as file:
+            file.write(f"{line}\n")
 
     clock = Served(app.extensions["clock"].file, app)
-    stage = Stage(app, clock, lambda: browser(app), settings.demo_password, say, stations.cast(place))
+    stage = Stage(
+        app, clock, lambda: browser(app), settings.demo_password, log_progress, stations.cast(place)
+    )
     try:
         skip_phase(stage, person_id)
         write_stands(app)

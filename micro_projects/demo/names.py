@@ -15,5 +15,7 @@ _GIVEN = (
 
 def names(count: int, start: int = 0) -> list[str]:
     """Return `count` distinct fictional names, starting at offset `start`."""
-    every = (_SURNAMES[(7 * n + n // 40) % len(_SURNAMES)] + _GIVEN[n % len(_GIVEN)] for n in range(10_000))
-    return list(islice(dict.fromkeys(every), start, start + count))
+    all_names = (
+        _SURNAMES[(7 * n + n // 40) % len(_SURNAMES)] + _GIVEN[n % len(_GIVEN)] for n in range(10_000)
+    )
+    return list(islice(dict.fromkeys(all_names), start, start + count))

@@ -29,8 +29,8 @@ def find_pending(app: Flask, cycle_code: str) -> tuple[str, str] | None:
     query = select(Notice.code, Notice.kind).join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
     query = query.where(Notice.owner_code == cycle_code, Notice.kind.in_(STOPS), NoticeSubject.waits())
     with app.app_context():
-        found = db.session.execute(query.order_by(Notice.id).limit(1)).first()
-    return (found.code, STOPS[found.kind]) if found else None
+        row = db.session.execute(query.order_by(Notice.id).limit(1)).first()
+    return (row.code, STOPS[row.kind]) if row else None
 
 
 def post(stage: Stage, code: str) -> None:

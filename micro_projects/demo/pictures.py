@@ -36,7 +36,7 @@ _FIRST_DOCUMENT = 90
 
 def illustrate(title: str, moment: str = "after") -> bytes:
     """Return a JPEG of what a title is about, ``before`` the project, during its ``work`` or ``after`` it."""
-    matches = (scene for words, scene in SCENES.items() if any(word in title for word in words.split()))
+    matches = (scene for keywords, scene in SCENES.items() if any(word in title for word in keywords.split()))
     return _render(next(matches, scenes.draw_garden), moment)
 
 

@@ -26,6 +26,6 @@ class Stand:
 def stands(home: Path) -> list[Stand]:
     """Return the stored stage of each demo community; empty if none is stored."""
     try:
-        return [Stand(**one) for one in json.loads((home / STANDS).read_text(encoding="utf-8"))]
+        return [Stand(**fields) for fields in json.loads((home / STANDS).read_text(encoding="utf-8"))]
     except FileNotFoundError:
         return []

@@ -87,7 +87,7 @@ def is_posted(stage: Stage, code: str) -> bool:
 def _instants(stage: Stage, code: str) -> tuple[datetime, datetime]:
     """Return when a public notice's period ends and when what it announces takes effect."""
     with stage.app.app_context():
-        one = notices.notice(code)
-        assert one.ends_at is not None
-        assert one.gate_confirmed_at is not None
-        return one.ends_at, one.gate_confirmed_at
+        notice = notices.notice(code)
+        assert notice.ends_at is not None
+        assert notice.gate_confirmed_at is not None
+        return notice.ends_at, notice.gate_confirmed_at

@@ -17,8 +17,8 @@ VOTERS = [f"resident{n:02d}" for n in range(1, 61)] + [f"council{n:02d}" for n i
 def state_of(stage: Stage, code: str) -> str:
     """Return a voting round's state, or an empty string if it does not exist yet."""
     with stage.app.app_context():
-        found = subjects.subject("round", code)
-        return rounds.by_id(found.id).state if found else ""
+        subject = subjects.subject("round", code)
+        return rounds.by_id(subject.id).state if subject else ""
 
 
 def closing(stage: Stage, code: str) -> datetime:
@@ -32,9 +32,9 @@ def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> N
     stage.until(lambda: state_of(stage, code) == "open", 60, f"round {code} opens")
     stage.step("P10", "投票轮次冻结并开放", f"/rounds/{code}")
     stage.go(stage.clock.at + timedelta(hours=10))
-    chance = Random(2026)
+    rng = Random(2026)
     for login in VOTERS[:voters]:
-        cast(stage, code, login, _choose(chance, liked))
+        cast(stage, code, login, _choose(rng, liked))
     cast(stage, code, VOTERS[0], list(liked)[:2])
     stage.step("P11", f"{voters} 人投票，一人改投", f"/rounds/{code}")
     on_paper.hand_in(stage, code)
@@ -47,10 +47,10 @@ def vote(stage: Stage, code: str, liked: dict[str, Idea], voters: int = 56) -> N
     stage.step("P11", "截止、开票、计票", f"/rounds/{code}/result")
 
 
-def _choose(chance: Random, liked: dict[str, Idea]) -> list[str]:
+def _choose(rng: Random, ideas: dict[str, Idea]) -> list[str]:
     """Pick two or three proposal codes at random, weighted by popularity."""
-    weighed = sorted(liked, key=lambda code: chance.random() * (1 + liked[code].liked), reverse=True)
-    return weighed[: chance.choice((2, 3, 3))]
+    ranked_codes = sorted(ideas, key=lambda code: rng.random() * (1 + ideas[code].liked), reverse=True)
+    return ranked_codes[: rng.choice((2, 3, 3))]
 
 
 def cast(stage: Stage, code: str, login: str, choices: list[str]) -> None:

@@ -51,8 +51,8 @@ class _Company:
         try:
             self._await(part)
             story(part)
-        except BaseException as stuck:
-            self.failed.append(stuck)
+        except BaseException as error:
+            self.failed.append(error)
         finally:
             with self._turn:
                 self.parts.remove(part)
@@ -81,7 +81,7 @@ class _Company:
 
     def _next(self) -> None:
         """Wake the demo script thread with the earliest simulated wake-up time."""
-        self._playing = min(self.parts, key=lambda one: one.wakes, default=None)
+        self._playing = min(self.parts, key=lambda part: part.wakes, default=None)
         self._turn.notify_all()
 
 
@@ -89,23 +89,23 @@ def play(stage: Stage, stories: Sequence[tuple[Cast, datetime, Story]]) -> None:
     """Run the demo scripts, given as (community, start time, script), interleaved on one simulated clock; re-raise
     the first failure.
     """
-    company = _Company()
+    coordinator = _Company()
     for cast, begins, _ in stories:
-        part = _Part(stage, cast, company)
+        part = _Part(stage, cast, coordinator)
         part.wakes = begins
-        company.parts.append(part)
-    parts = list(company.parts)
+        coordinator.parts.append(part)
+    parts = list(coordinator.parts)
     threads = [
-        threading.Thread(target=company.begin, args=(part, _from(begins, story)))
+        threading.Thread(target=coordinator.begin, args=(part, _from(begins, story)))
         for part, (_, begins, story) in zip(parts, stories, strict=True)
     ]
     for thread in threads:
         thread.start()
-    company.start()
+    coordinator.start()
     for thread in threads:
         thread.join()
-    if company.failed:
-        raise company.failed[0]
+    if coordinator.failed:
+        raise coordinator.failed[0]
 
 
 def _from(begins: datetime, story: Story) -> Story:

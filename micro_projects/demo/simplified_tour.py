@@ -65,12 +65,15 @@ def play_journey(stage: Stage, folder: Path) -> TourResult:
     """Take ten proposals to approval and the tea party to settlement; verify an evidence bundle kept in `folder`."""
     batch = SmallBatch(stage)
     batch.open_year()
-    opened = _count_submissions(stage)
+    counts_at_opening = _count_submissions(stage)
     batch.collect_proposals()
     batch.decide()
-    approved = _count_submissions(stage)
+    counts_at_approval = _count_submissions(stage)
     small_purchase.settle(stage, batch.proposals[0])
-    to_approval, to_settlement = approved - opened, _count_submissions(stage) - approved
+    to_approval, to_settlement = (
+        counts_at_approval - counts_at_opening,
+        _count_submissions(stage) - counts_at_approval,
+    )
     stage.go(stage.clock.at + timedelta(minutes=10))  # lets the signer cover the last entries
     with stage.app.app_context():
         approvals = db.session.scalars(select(Project.born_at)).all()
@@ -81,15 +84,15 @@ def play_journey(stage: Stage, folder: Path) -> TourResult:
             days_to_approval=(max(approvals).astimezone(ZONE).date() - CUT_OFF).days,
             staff_submissions_to_approval=to_approval.total(),
             staff_submissions_to_settlement=to_settlement.total(),
-            staff_submissions_to_open_year=opened.total(),
+            staff_submissions_to_open_year=counts_at_opening.total(),
             staff_sign_ins=sum(path == "/sign-in" for _, path in _list_staff_posts(stage)),
             proposals=len(batch.proposals),
             approved=len(approvals),
             tea_party_state=projects.project(batch.proposals[0]).state,
-            doctor_findings=[f"{one.check}: {one.what}" for one in examine(stage.app)],
+            doctor_findings=[f"{finding.check}: {finding.what}" for finding in examine(stage.app)],
             verify_findings=[f"{check}: {fault.where}: {fault.code}" for check, fault in faults],
             submissions={
-                "to_open_year": dict(opened),
+                "to_open_year": dict(counts_at_opening),
                 "to_approval": dict(to_approval),
                 "to_settlement": dict(to_settlement),
             },

@@ -42,7 +42,7 @@ def _draw_supervisors(stage: Stage, code: str) -> date:
     stage.go(closes + timedelta(hours=10))
     due = (stage.clock.at + timedelta(days=1)).astimezone(ZONE)
     day = due.date() + timedelta(days=1)
-    lot = stage.by("worker1").submit(
+    draw_page = stage.by("worker1").submit(
         f"/projects/{code}/supervise/lot",
         "/lot",
         number_source=f"福利彩票 3D {due:%Y%m%d} 期开奖号码",
@@ -51,8 +51,8 @@ def _draw_supervisors(stage: Stage, code: str) -> date:
     )
     stage.go(due + timedelta(hours=1))
     for login in ("worker1", "affairs"):
-        stage.by(login).submit(lot.path, "/number", number="407")
-    stage.step("X2", "公开抽签产生监督员，预告活动日期", lot)
+        stage.by(login).submit(draw_page.path, "/number", number="407")
+    stage.step("X2", "公开抽签产生监督员，预告活动日期", draw_page)
     stage.to_hour(16, days=1)
     return day
 

@@ -31,18 +31,18 @@ _AROUND = ("browsing", "english", "filling", "guide", "journey", "moving", "posi
 
 def script() -> str:
     """Return a hash of the demo scripts and the default cycle rules."""
-    found = hashlib.sha256(repr(Pack()).encode())
+    digest = hashlib.sha256(repr(Pack()).encode())
     for path in sorted(Path(__file__).parent.glob("*.py")):
         if path.stem not in _AROUND:
-            found.update(path.read_bytes())
-    return found.hexdigest()
+            digest.update(path.read_bytes())
+    return digest.hexdigest()
 
 
 def is_stale(file: Path = FILE) -> bool:
     """Return whether the snapshot was made with different scripts or default rules. A stale snapshot still opens."""
-    with lzma.open(file) as packed, tarfile.open(fileobj=packed, mode="r|") as archive:
-        told = next(json.loads(_body(archive, member)) for member in archive if member.name == LEFT)
-    return bool(told["script"] != script())
+    with lzma.open(file) as compressed, tarfile.open(fileobj=compressed, mode="r|") as archive:
+        metadata = next(json.loads(_body(archive, member)) for member in archive if member.name == LEFT)
+    return bool(metadata["script"] != script())
 
 
 def pack(home: Path, database: Path, at: datetime, file: Path = FILE) -> None:
@@ -52,14 +52,17 @@ def pack(home: Path, database: Path, at: datetime, file: Path = FILE) -> None:
     with sqlite3.connect(database) as source:
         source.execute("VACUUM INTO ?", (str(compact),))
     source.close()
-    told = json.dumps({"at": at.isoformat(), "script": script()}).encode()
-    fresh = file.with_name(f"{file.name}.new")
-    with lzma.open(fresh, "w", preset=8) as packed, tarfile.open(fileobj=packed, mode="w") as archive:
-        archive.addfile(_named(LEFT, len(told)), io.BytesIO(told))
+    metadata = json.dumps({"at": at.isoformat(), "script": script()}).encode()
+    new_file = file.with_name(f"{file.name}.new")
+    with (
+        lzma.open(new_file, "w", preset=8) as compressed,
+        tarfile.open(fileobj=compressed, mode="w") as archive,
+    ):
+        archive.addfile(_named(LEFT, len(metadata)), io.BytesIO(metadata))
         for name, path in ((DATABASE, compact), *_stored(home)):
             with path.open("rb") as body:
                 archive.addfile(_named(name, path.stat().st_size), body)
-    fresh.replace(file)
+    new_file.replace(file)
     compact.unlink()
 
 
@@ -68,20 +71,20 @@ def unpack(home: Path, elsewhere: Mapping[str, Path] | None = None, file: Path =
 
     `elsewhere` overrides the database or files location.
     """
-    at = {name: home / name for name in (DATABASE, KEYS, FILES)} | dict(elsewhere or {})
-    with lzma.open(file) as packed, tarfile.open(fileobj=packed, mode="r|") as archive:
-        told = {}
+    targets = {name: home / name for name in (DATABASE, KEYS, FILES)} | dict(elsewhere or {})
+    with lzma.open(file) as compressed, tarfile.open(fileobj=compressed, mode="r|") as archive:
+        metadata = {}
         for member in archive:
             if member.name == LEFT:
-                told = json.loads(_body(archive, member))
+                metadata = json.loads(_body(archive, member))
                 continue
             first, _, rest = member.name.partition("/")
-            path = at.get(first, home / first) / rest
+            path = targets.get(first, home / first) / rest
             path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
             path.unlink(missing_ok=True)
             path.touch(0o600)
             path.write_bytes(_body(archive, member))
-    return datetime.fromisoformat(told["at"])
+    return datetime.fromisoformat(metadata["at"])
 
 
 def _stored(home: Path) -> Iterator[tuple[str, Path]]:

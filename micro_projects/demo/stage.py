@@ -61,22 +61,22 @@ class Stage:
     def create_visitor(self, login: str) -> Visitor:
         """Create a simulated user, not yet signed in, whose POSTs are recorded."""
 
-        def record(request: httpx.Request) -> None:
+        def record_post(request: httpx.Request) -> None:
             """Note a POST as it leaves the client."""
             if request.method == "POST":
                 self.posts.append((login, request.url.path))
 
         client = self.connect()
-        client.event_hooks["request"].append(record)
+        client.event_hooks["request"].append(record_post)
         return Visitor(client, login)
 
     def step(self, rule: str, what: str, page: Page | str) -> None:
         """Print a demo progress line: the procedure rule number, the simulated time, what was done and the page's
         URL.
         """
-        where = page if isinstance(page, str) else page.path
+        url = page if isinstance(page, str) else page.path
         at = self.clock.at.astimezone(ZONE)
-        self.say(f"{rule:<5} {at:%Y-%m-%d %H:%M}  {what}  {where}")
+        self.say(f"{rule:<5} {at:%Y-%m-%d %H:%M}  {what}  {url}")
 
     def go(self, at: datetime, at_most: timedelta = timedelta(days=1)) -> None:
         """Advance the demo clock to `at` in steps of `at_most`.

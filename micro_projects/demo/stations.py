@@ -38,7 +38,7 @@ def find_round_code(app: Flask, of: Cast, year: int) -> str:
 def _live_session(place_id: int) -> str:
     """Return the code of the community's council session in progress, or an empty string."""
     newest = sessions.sessions(place_id, 0, 3)
-    return next((one.code for one in newest if one.state == "open"), "")
+    return next((session.code for session in newest if session.state == "open"), "")
 
 
 def to_proposals_notice(year: Year) -> None:
@@ -93,13 +93,13 @@ def finish_session(year: Year) -> None:
     """Demo step: have the council decide on the remaining proposals, and post the notice (P8, P9)."""
     stage = year.stage
     with stage.app.app_context():
-        live = _live_session(places.place(stage.cast.code).id)
-    if live:
-        meeting.go_on(stage, live, lambda text: (13, 2, 1))
+        live_session = _live_session(places.place(stage.cast.code).id)
+    if live_session:
+        meeting.go_on(stage, live_session, lambda text: (13, 2, 1))
     elif year.in_state("deliberating"):
-        live = meeting.hold(stage, stage.cast.code, lambda text: (13, 2, 1))
-    if live:
-        stage.step("P8", "议事会逐项表决", f"/sessions/{live}")
+        live_session = meeting.hold(stage, stage.cast.code, lambda text: (13, 2, 1))
+    if live_session:
+        stage.step("P8", "议事会逐项表决", f"/sessions/{live_session}")
     notice_stops.post(stage, f"{year.code}-D2")
 
 
@@ -117,7 +117,7 @@ def to_vote(year: Year) -> None:
 
 def cast(place: str) -> Cast:
     """Return the details (name, address, login prefix) of the demo community with this code."""
-    return next(one for one in EVERY if one.code == place)
+    return next(community for community in EVERY if community.code == place)
 
 
 def survey(app: Flask) -> Iterator[Stand]:

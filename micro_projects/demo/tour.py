@@ -40,7 +40,7 @@ def tour(say: Say) -> int:
             year.release_retention()
             with stage.app.app_context():
                 # retention is paid in a year with no holiday calendar loaded
-                findings = [one for one in examine(stage.app) if one.check != "holidays"]
+                findings = [finding for finding in examine(stage.app) if finding.check != "holidays"]
             for finding in findings:
                 say(f"doctor: {finding.check}: {finding.what}")
             say(f"doctor: {len(findings)} findings; the tour took {time.monotonic() - began:.0f} s")

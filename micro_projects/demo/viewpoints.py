@@ -37,9 +37,9 @@ def converse(stage: Stage, days: int = 12) -> str:
     )
     for n in (1, 2):
         resident = stage.by(f"resident{n:02d}")
-        asked = resident.get(f"{page.path}/answer")
+        question_page = resident.get(f"{page.path}/answer")
         for _ in STATEMENTS:
-            asked = resident.send(asked, "/answer", answer=SAYS["ad"[n % 2]])
+            question_page = resident.send(question_page, "/answer", answer=SAYS["ad"[n % 2]])
     worker = stage.by("worker1")
     counter = worker.get(f"{page.path}/counter")
     for n in range(3, 3 + AT_COUNTER):
@@ -48,11 +48,11 @@ def converse(stage: Stage, days: int = 12) -> str:
     return page.path
 
 
-def _said(n: int) -> dict[str, str]:
-    """Return demo resident `n`'s form answers to the opinion survey: those of their opinion group, with one varied."""
-    says = list(CAMPS[n % len(CAMPS)])
-    says[n % len(says)] = "adp"[n % 3]
-    return {f"statement-{number}": SAYS[one] for number, one in enumerate(says, 1)}
+def _said(resident_number: int) -> dict[str, str]:
+    """Return demo resident `resident_number`'s form answers to the opinion survey: those of their opinion group, with one varied."""
+    answers = list(CAMPS[resident_number % len(CAMPS)])
+    answers[resident_number % len(answers)] = "adp"[resident_number % 3]
+    return {f"statement-{number}": SAYS[answer] for number, answer in enumerate(answers, 1)}
 
 
 ARGUMENTS = (

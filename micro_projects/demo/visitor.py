@@ -88,7 +88,11 @@ class Page:
         for form in self.forms:
             if urlsplit(form.action).path.endswith(action) and names <= form.offered and _is_own(form):
                 return form
-        offers = [(urlsplit(f.action).path, sorted(f.offered)) for f in self.forms if _is_own(f)]
+        offers = [
+            (urlsplit(candidate.action).path, sorted(candidate.offered))
+            for candidate in self.forms
+            if _is_own(candidate)
+        ]
         raise Stuck(
             f"{self.path} ({self.heading}) has no form {action!r} with {sorted(names)}; it has {offers}"
         )
@@ -132,14 +136,14 @@ class Visitor:
         names = frozenset(fields) | frozenset(files or ())
         form = page.form(action, names)
         values = {**form.values, **fields}
-        answer = self.client.request(
+        response = self.client.request(
             form.method,
             form.action,
             follow_redirects=True,
             **({"params": values} if form.method == "GET" else {"data": values, "files": files}),
             headers={"Referer": page.url},
         )
-        return self._read(self._page(answer, f"{self.name} sends {urlsplit(form.action).path}"))
+        return self._read(self._page(response, f"{self.name} sends {urlsplit(form.action).path}"))
 
     def _read(self, page: Page) -> Page:
         """If `page` is the preview shown before something is published, confirm it as the simulated user and return
@@ -147,16 +151,19 @@ class Visitor:
         """
         if SEEN not in page.html:
             return page
-        shown = next((form for form in page.forms if SEEN in form.offered), None)
-        if shown is None:
+        preview_form = next((form for form in page.forms if SEEN in form.offered), None)
+        if preview_form is None:
             return page
-        answer = self.client.post(
-            shown.action, data=shown.values, follow_redirects=True, headers={"Referer": page.url}
+        response = self.client.post(
+            preview_form.action,
+            data=preview_form.values,
+            follow_redirects=True,
+            headers={"Referer": page.url},
         )
-        done = self._page(answer, f"{self.name} confirms {urlsplit(shown.action).path}")
-        if SEEN in done.html and any(SEEN in form.offered for form in done.forms):
-            raise Stuck(f"{done.path} shows what would be published again: {done.text[:600]}")
-        return done
+        next_page = self._page(response, f"{self.name} confirms {urlsplit(preview_form.action).path}")
+        if SEEN in next_page.html and any(SEEN in form.offered for form in next_page.forms):
+            raise Stuck(f"{next_page.path} shows what would be published again: {next_page.text[:600]}")
+        return next_page
 
     def tries(self, path: str, action: str = "", **fields: Value) -> Page:
         """Fetch `path` and submit its form whose URL ends in `action`, as the simulated user.
@@ -165,17 +172,19 @@ class Visitor:
         """
         page = self.get(path)
         form = page.form(action, frozenset(fields))
-        answer = self.client.post(form.action, data={**form.values, **fields}, follow_redirects=True)
-        shown = Page(str(answer.url), answer.status_code, answer.text)
-        return self._read(shown) if shown.status == 200 else shown
+        response = self.client.post(form.action, data={**form.values, **fields}, follow_redirects=True)
+        result = Page(str(response.url), response.status_code, response.text)
+        return self._read(result) if result.status == 200 else result
 
-    def _page(self, answer: httpx.Response, what: str) -> Page:
-        """Wrap a response in a `Page`. Raises `Stuck`, mentioning `what`, for an HTML error page."""
-        if not answer.headers.get("content-type", "").startswith("text/html"):
-            return Page(str(answer.url), answer.status_code, "", answer.content)
-        page = Page(str(answer.url), answer.status_code, answer.text)
-        if answer.status_code >= 400:
-            raise Stuck(f"{what}: {answer.status_code} {page.heading}: {page.errors or page.text[:600]}")
+    def _page(self, response: httpx.Response, description: str) -> Page:
+        """Wrap a response in a `Page`. Raises `Stuck`, mentioning `description`, for an HTML error page."""
+        if not response.headers.get("content-type", "").startswith("text/html"):
+            return Page(str(response.url), response.status_code, "", response.content)
+        page = Page(str(response.url), response.status_code, response.text)
+        if response.status_code >= 400:
+            raise Stuck(
+                f"{description}: {response.status_code} {page.heading}: {page.errors or page.text[:600]}"
+            )
         return page
 
 
@@ -201,27 +210,27 @@ class _Reader(HTMLParser):
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         """Record the form, field, link or section that a start tag opens."""
-        at = {name: value or "" for name, value in attrs}
+        attributes = {name: value or "" for name, value in attrs}
         if tag == "form":
-            method = at.get("method", "get").upper()
-            self._form = Form(urljoin(self.url, at.get("action", "")), method)
+            method = attributes.get("method", "get").upper()
+            self._form = Form(urljoin(self.url, attributes.get("action", "")), method)
             self.forms.append(self._form)
         elif tag in ("input", "button"):
-            self._control(tag, at, dict(attrs))
+            self._control(tag, attributes, dict(attrs))
         elif tag == "select":
-            self._select = (at.get("name", ""), "multiple" in dict(attrs))
-            self._offer(at.get("name", ""))
+            self._select = (attributes.get("name", ""), "multiple" in dict(attrs))
+            self._offer(attributes.get("name", ""))
         elif tag == "option":
-            self._option(at, "selected" in dict(attrs))
+            self._option(attributes, "selected" in dict(attrs))
         elif tag == "textarea":
-            self._area = at.get("name", "")
+            self._area = attributes.get("name", "")
             self._offer(self._area)
             self._set(self._area, "")
-        elif tag == "a" and at.get("href"):
-            self.links.append(urljoin(self.url, at["href"]))
+        elif tag == "a" and attributes.get("href"):
+            self.links.append(urljoin(self.url, attributes["href"]))
         elif tag in ("script", "style"):
             self._silent += 1
-        if at.get("class") in ("errors", "error"):
+        if attributes.get("class") in ("errors", "error"):
             self._error_tag = tag
         self._in_heading = self._in_heading or tag == "h1"
         self._in_main = self._in_main or tag == "main"
@@ -257,29 +266,32 @@ class _Reader(HTMLParser):
         if self._in_heading:
             self.heading.append(data)
 
-    def _control(self, tag: str, at: dict[str, str], raw: dict[str, str | None]) -> None:
+    def _control(self, tag: str, attributes: dict[str, str], raw: dict[str, str | None]) -> None:
         """Record an input or button, with its default value, on the current form."""
-        name, kind = at.get("name", ""), at.get("type", "submit" if tag == "button" else "text")
+        name, kind = (
+            attributes.get("name", ""),
+            attributes.get("type", "submit" if tag == "button" else "text"),
+        )
         if not name:
             return
         self._offer(name)
         if kind in ("submit", "button", "file", "image"):
             return
         if kind in ("checkbox", "radio"):
-            self._choice(name, at.get("value", "on"))
+            self._choice(name, attributes.get("value", "on"))
             if "checked" in raw:
-                self._set(name, at.get("value", "on"), many=kind == "checkbox")
+                self._set(name, attributes.get("value", "on"), many=kind == "checkbox")
         else:
-            self._set(name, at.get("value", ""), many=True)
+            self._set(name, attributes.get("value", ""), many=True)
 
-    def _option(self, at: dict[str, str], selected: bool) -> None:
+    def _option(self, attributes: dict[str, str], selected: bool) -> None:
         """Record an option of the current select, and its value if it is the default."""
         if self._select is None or self._form is None:
             return
         name, many = self._select
-        self._choice(name, at.get("value", ""))
+        self._choice(name, attributes.get("value", ""))
         if selected or (not many and name not in self._form.values):
-            self._set(name, at.get("value", ""), many=many)
+            self._set(name, attributes.get("value", ""), many=many)
 
     def _offer(self, name: str) -> None:
         """Record that the HTML form being parsed has a field called `name`."""

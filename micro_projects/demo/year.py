@@ -116,8 +116,8 @@ class Year:
             code = proposing.propose(stage, self.base, author, idea, **behalf)
             mapping.put_on_map(stage, author, code, idea.title)
             self.codes[code] = idea
-            few = len(ideas) > 6 and n == len(ideas) - 1
-            seconders = [f"resident{(n + 7 * k) % 60 + 1:02d}" for k in range(1, 3 if few else 6)]
+            lacks_support = len(ideas) > 6 and n == len(ideas) - 1
+            seconders = [f"resident{(n + 7 * k) % 60 + 1:02d}" for k in range(1, 3 if lacks_support else 6)]
             proposing.second(stage, code, seconders)
             stage.pass_days(every)
         stage.stand(self.base)
@@ -140,17 +140,17 @@ class Year:
         """
         stage = self.stage
         stage.go(self._at("deliberating_from", 10))
-        going = self.in_state("deliberating")
-        deliberating.discuss(stage, going[0])
-        gathering.moderate(stage, going[0])
-        viewpoints.argue(stage, going[0])
+        proposal_codes = self.in_state("deliberating")
+        deliberating.discuss(stage, proposal_codes[0])
+        gathering.moderate(stage, proposal_codes[0])
+        viewpoints.argue(stage, proposal_codes[0])
         viewpoints.converse(stage)
-        talk, begins = gathering.call(stage, "坡道怎么装，住户和物业当面谈", going[0])
-        deliberating.amend(stage, going[1], "resident02")
-        for code in going:
+        forum_url, begins = gathering.call(stage, "坡道怎么装，住户和物业当面谈", proposal_codes[0])
+        deliberating.amend(stage, proposal_codes[1], "resident02")
+        for code in proposal_codes:
             deliberating.opine(stage, code, self.codes[code].price, self.codes[code].counted)
         stage.stand(f"{self.base}/proposals")
-        gathering.hold(stage, talk, begins)
+        gathering.hold(stage, forum_url, begins)
         code = meeting.hold(
             stage, self.place, lambda text: (13, 2, 1), topic=debating.TOPIC, debate=debating.debate
         )
@@ -175,8 +175,12 @@ class Year:
     def decide(self) -> None:
         """Demo step: simulate the residents' vote, then adoption, the last public notice and approval (P11–P14)."""
         stage, code = self.stage, f"{self.code}-R1"
-        liked = {c: self.codes[c] for state in ("advanced", "on_ballot") for c in self.in_state(state)}
-        resolving.vote(stage, code, liked)
+        ballot_ideas = {
+            proposal_code: self.codes[proposal_code]
+            for state in ("advanced", "on_ballot")
+            for proposal_code in self.in_state(state)
+        }
+        resolving.vote(stage, code, ballot_ideas)
         self.adopt()
 
     def adopt(self) -> None:
@@ -206,8 +210,8 @@ class Year:
         for work in works:
             executing.milestone(stage, work, 1)
         mishaps.unread(stage, works[2], "milestone:1", works[2].parts[0])
-        slowly = [work for work in works if work is not works[2]]
-        executing.pay(stage, [(work, "milestone:1", work.parts[0]) for work in slowly])
+        other_works = [work for work in works if work is not works[2]]
+        executing.pay(stage, [(work, "milestone:1", work.parts[0]) for work in other_works])
         banking.hand_over(stage)
         mishaps.came_back(stage, works[0], "milestone:1", works[0].parts[0])
         watching.visit(stage, works[0])

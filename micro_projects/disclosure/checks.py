@@ -52,22 +52,26 @@ def gates() -> Iterator[Finding]:
 
     If the period was extended after the release, the release is compared with the end that applied at the time.
     """
-    grew: Any = select(NoticeExtension.ended_at).where(
+    earlier_end: Any = select(NoticeExtension.ended_at).where(
         NoticeExtension.notice_id == Notice.id, NoticeExtension.at > NoticeSubject.released_at
     )
-    query = select(Notice, NoticeSubject, grew.order_by(NoticeExtension.id).limit(1).scalar_subquery())
+    query = select(Notice, NoticeSubject, earlier_end.order_by(NoticeExtension.id).limit(1).scalar_subquery())
     query = query.join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-    for notice, listed, ended in db.session.execute(query.where(NoticeSubject.released_at.is_not(None))):
-        box = notice.letter_box_at is not None
-        at = ended or gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, box)
-        if at is None or (listed.released_at is not None and listed.released_at < at):
-            yield Finding(GATES, f"notice {notice.code} let subject {listed.subject_id} go before its time")
+    for notice, notice_subject, ended_at in db.session.execute(
+        query.where(NoticeSubject.released_at.is_not(None))
+    ):
+        box_checked = notice.letter_box_at is not None
+        at = ended_at or gate_at(notice.gate_confirmed_at, notice.gate_unconfirmed_at, box_checked)
+        if at is None or (notice_subject.released_at is not None and notice_subject.released_at < at):
+            yield Finding(
+                GATES, f"notice {notice.code} let subject {notice_subject.subject_id} go before its time"
+            )
     open_then = or_(
         Objection.state.in_(OPEN_STATES),
         Objection.state == "upheld",
         Objection.state_since > NoticeSubject.released_at,
     )
-    over = (
+    released_despite_objection = (
         select(Notice.code, NoticeSubject.subject_id, Objection.code)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .join(Objection, Objection.notice_id == Notice.id)
@@ -77,7 +81,7 @@ def gates() -> Iterator[Finding]:
             open_then,
         )
     )
-    for code, subject, objection in db.session.execute(over):
+    for code, subject, objection in db.session.execute(released_despite_objection):
         yield Finding(GATES, f"notice {code} let subject {subject} go over the open objection {objection}")
 
 
@@ -91,15 +95,16 @@ def behind(
     which a new notice is required. Actions taken from a state in `reviews` are exempt.
     """
     for kind in sorted(set(acts.values())):
-        gone = _let_go(kind)
+        was_released = _let_go(kind)
         if votes and kind in votes:
-            gone &= ~_voted_since(kind, votes[kind])
+            was_released &= ~_voted_since(kind, votes[kind])
         query = select(JournalEntry.act, JournalEntry.subject_kind, JournalEntry.subject_id)
         query = query.where(JournalEntry.act.in_([act for act, notice in acts.items() if notice == kind]))
         query = query.where(*(~JournalEntry.facts.contains(f'"from":"{state}"') for state in reviews))
-        for act, of, key in db.session.execute(query.where(~gone)):
+        for act, subject_kind, subject_id in db.session.execute(query.where(~was_released)):
             yield Finding(
-                GATES, f"{of} {key}: {act} was taken, though the {kind} in force had never let it go"
+                GATES,
+                f"{subject_kind} {subject_id}: {act} was taken, though the {kind} in force had never let it go",
             )
 
 
@@ -124,9 +129,11 @@ def _voted_since(kind: str, act: str) -> ColumnElement[bool]:
     subject with no public notice of `kind`, supplements aside, posted in between.
     """
     vote = get_alias(JournalEntry, "vote")
-    told = told_in_full(kind, vote.subject_id).where(Notice.posted_at.between(vote.at, JournalEntry.at))
+    full_notices = told_in_full(kind, vote.subject_id).where(
+        Notice.posted_at.between(vote.at, JournalEntry.at)
+    )
     before = (vote.subject_id == JournalEntry.subject_id) & (vote.id < JournalEntry.id)
-    return exists().where(before, vote.act == act, ~told.exists()).correlate(JournalEntry)
+    return exists().where(before, vote.act == act, ~full_notices.exists()).correlate(JournalEntry)
 
 
 # Invariants 10 and 12
@@ -142,7 +149,9 @@ def log_findings(session: Session | None = None) -> Iterator[Finding]:
         leaves: list[bytes] = []
         gap = False
         for entries in _entries(session, log):
-            gap = gap or [e.index for e in entries] != list(range(len(leaves), len(leaves) + len(entries)))
+            gap = gap or [entry.index for entry in entries] != list(
+                range(len(leaves), len(leaves) + len(entries))
+            )
             parts = _parts(session, log, entries[0].index, entries[-1].index)
             for entry in entries:
                 if merkle.leaf_hash(entry.entry) != entry.leaf:
@@ -166,8 +175,13 @@ def _entries(session: Session, log: Log) -> Iterator[Sequence[LogEntry]]:
 def _tree(session: Session, log: Log, leaves: list[bytes]) -> Iterator[Finding]:
     """Yield a finding if the stored Merkle nodes differ from those recomputed from `leaves`."""
     nodes = select(LogNode.level, LogNode.index, LogNode.hash).where(LogNode.log_id == log.id)
-    kept = session.execute(nodes.order_by(LogNode.level, LogNode.index).execution_options(yield_per=AT_ONCE))
-    if any(stored is None or tuple(stored) != made for stored, made in zip_longest(kept, _nodes(leaves))):
+    stored_nodes = session.execute(
+        nodes.order_by(LogNode.level, LogNode.index).execution_options(yield_per=AT_ONCE)
+    )
+    if any(
+        stored is None or tuple(stored) != computed
+        for stored, computed in zip_longest(stored_nodes, _nodes(leaves))
+    ):
         yield Finding(LOG, f"log {log.code}: the stored tree does not lead to the entries' root")
 
 
@@ -184,11 +198,11 @@ def _parts(session: Session, log: Log, first: int, last: int) -> Parts:
     """Load the content parts (text, facts, attachments) of a log's entries `first` to `last` inclusive, by index
     and name.
     """
-    found: Parts = defaultdict(dict)
+    parts: Parts = defaultdict(dict)
     within = (ContentPart.log_id == log.id, ContentPart.index >= first, ContentPart.index <= last)
     for part in session.scalars(select(ContentPart).where(*within)):
-        found[part.index][part.name] = part
-    return found
+        parts[part.index][part.name] = part
+    return parts
 
 
 def _content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Iterator[Finding]:
@@ -202,19 +216,19 @@ def _content(log: Log, entry: LogEntry, parts: Mapping[str, ContentPart]) -> Ite
     subject = (
         f"{entry.subject_kind}:{entry.subject_code}" if entry.subject_kind and entry.subject_code else None
     )
-    shown = (entry.kind, subject, entry.supersedes)
-    if shown != (fields["kind"], fields["subject"], fields["supersedes"]):
+    columns = (entry.kind, subject, entry.supersedes)
+    if columns != (fields["kind"], fields["subject"], fields["supersedes"]):
         yield Finding(DISCLOSED, f"{where}: what is shown of it is not what was disclosed")
     if entry.supersedes is not None and not 0 <= entry.supersedes < entry.index:
         yield Finding(DISCLOSED, f"{where}: it corrects {entry.supersedes}, which does not stand before it")
-    listed = {part["name"]: part["hash"] for part in canonical_parts(entry)}
-    if set(parts) != set(listed):
+    manifest_hashes = {part["name"]: part["hash"] for part in canonical_parts(entry)}
+    if set(parts) != set(manifest_hashes):
         yield Finding(DISCLOSED, f"{where}: its parts are not those listed")
     for name, part in parts.items():
         if (
             part.body is not None
             and part.salt is not None
-            and part_hash(part.salt, part.body).hex() != listed.get(name)
+            and part_hash(part.salt, part.body).hex() != manifest_hashes.get(name)
         ):
             yield Finding(DISCLOSED, f"{where}: part {name} was changed")
     text = parts.get("text")
@@ -261,18 +275,18 @@ def lots() -> Iterator[Finding]:
         population[place.lot_id][place.code] = place
     for row in db.session.scalars(select(Lot).where(Lot.drawn_at.is_not(None))):
         places = population[row.id]
-        drawn = lot.draw(places, row.log_root, row.number or "")
-        ranks = {code: rank for rank, code in enumerate(drawn.order, 1)}
-        if drawn.seed != row.seed or ranks != {code: place.rank for code, place in places.items()}:
+        result = lot.draw(places, row.log_root, row.number or "")
+        ranks = {code: rank for rank, code in enumerate(result.order, 1)}
+        if result.seed != row.seed or ranks != {code: place.rank for code, place in places.items()}:
             yield Finding(DISCLOSED, f"lot {row.code}: drawn again, it comes out differently")
 
 
 def outage() -> Iterator[Finding]:
     """Yield a finding while an outage is ongoing, because it stops notice, voting and appeal periods from ending."""
-    if (one := current_outage()) is not None:
+    if (ongoing_outage := current_outage()) is not None:
         yield Finding(
             "uptime",
-            f"the clockwork has got no home page since {one.starts_at}: "
+            f"the clockwork has got no home page since {ongoing_outage.starts_at}: "
             "until it does, notices, votes and times to appeal do not end",
         )
 

@@ -55,9 +55,9 @@ def rotate(finish: bool) -> None:
         head = _head()
         if finish:
             with begin_write() as now:
-                ended = actions.end_key(CLOCK_ACTOR, log_queries.by_id(head.id), now)
-            log_keys.destroy(folder, head.code, ended.number)
-            click.echo(f"key {ended.number} of {head.code} signs no more")
+                retired_key = actions.end_key(CLOCK_ACTOR, log_queries.by_id(head.id), now)
+            log_keys.destroy(folder, head.code, retired_key.number)
+            click.echo(f"key {retired_key.number} of {head.code} signs no more")
             return
         with begin_write() as now:
             key = actions.add_key(
@@ -82,8 +82,8 @@ def succeed(why: str | None) -> None:
         raise click.UsageError("say --lost-key or --restored")
     folder, address = _owned(), current_app.extensions["settings"].base_url
     begin = log_succession.after_loss if why == "lost_key" else log_succession.after_restore
-    begun = require_found(begin(folder, address), refusals.NOTHING_LOST)
-    click.echo(f"the log goes on as {begun.code}; its key is made when it is first signed")
+    successor = require_found(begin(folder, address), refusals.NOTHING_LOST)
+    click.echo(f"the log goes on as {successor.code}; its key is made when it is first signed")
 
 
 @log.group()
@@ -100,17 +100,17 @@ def add_witness(line: str, title: str) -> None:
     LINE is the key line they provided (name+id+key). TITLE describes them, in Chinese.
     """
     with begin_write() as now:
-        named = actions.name_witness(CLOCK_ACTOR, line.strip(), title.strip(), now)
-    click.echo(f"{named.name} is a witness")
+        new_witness = actions.name_witness(CLOCK_ACTOR, line.strip(), title.strip(), now)
+    click.echo(f"{new_witness.name} is a witness")
 
 
 @witness.command("list")
 def list_witnesses() -> None:
     """List the witnesses and the last checkpoint each cosigned."""
-    for seen in log_queries.witnesses(_head().id):
-        last = seen.cosignature
+    for status in log_queries.witnesses(_head().id):
+        last = status.cosignature
         when = f"{last.size} entries, {last.seen_at.isoformat()}" if last else "nothing yet"
-        click.echo(f"{seen.witness.name}\t{seen.witness.title}\t{when}")
+        click.echo(f"{status.witness.name}\t{status.witness.title}\t{when}")
 
 
 @witness.command("ask")
@@ -120,8 +120,8 @@ def ask_witness(address: str) -> None:
     from micro_projects.disclosure.signing import asking as log_asking  # slow to import
 
     head = _head()
-    new = log_asking.ask(head.code, address)
-    click.echo(f"{new} new cosignatures of {head.code}")
+    new_count = log_asking.ask(head.code, address)
+    click.echo(f"{new_count} new cosignatures of {head.code}")
 
 
 def _head() -> Head:

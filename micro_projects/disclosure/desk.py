@@ -36,71 +36,73 @@ ENTRANTS = frozenset({"moderator", "worker", "affairs", "officer"})
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return the actor's pending notice, objection, draw and redaction tasks, including objections they filed."""
-    found = [_objection(mine) for mine in objections.on_desk(actor.id, actor)]
+    tasks = [_objection(involvement) for involvement in objections.on_desk(actor.id, actor)]
     if "worker" in actor.roles:
-        found += [_board(one, now) for one in desk_queries.at_board(actor, now)]
+        tasks += [_board(board_task, now) for board_task in desk_queries.at_board(actor, now)]
     if actor.roles & ENTRANTS:
-        found += [_lot(lot, now) for lot in _by_number(desk_queries.lots_without_number(actor))]
+        tasks += [_lot(draw, now) for draw in _by_number(desk_queries.lots_without_number(actor))]
     if actor.roles & redaction_rules.OFFICES.keys():
-        found += [_redaction(row, actor) for row in redactions.on_desk(actor)]
-    return found
+        tasks += [_redaction(row, actor) for row in redactions.on_desk(actor)]
+    return tasks
 
 
 def _redaction(row: Redaction, actor: Actor) -> DeskItem:
     """Return the task list item for confirming a redaction or deciding its appeal."""
     args = {"code": row.code}
     if row.state != "requested":
-        what = N_("裁决对遮盖%(code)s的申诉")
+        title = N_("裁决对遮盖%(code)s的申诉")
         due = min(map(redaction_overdue.due_of, redactions.open_appeals(row.id)), default=None)
         blocked = (OTHER_DECIDES,) if redactions.took_part(row, actor.person_id) else ()
     else:
-        what, due = N_("确认遮盖%(code)s"), None
+        title, due = N_("确认遮盖%(code)s"), None
         blocked = () if redactions.may_confirm(row, actor) else (OTHER_CONFIRMS,)
-    return DeskItem(what, "notices.redaction", args, due, args, blocked, waits=bool(blocked))
+    return DeskItem(title, "notices.redaction", args, due, args, blocked, waits=bool(blocked))
 
 
 OTHER_CONFIRMS = N_("由另一个部门确认")
 OTHER_DECIDES = N_("由没有参与的专员裁决")
 
 
-def _objection(mine: Mine) -> DeskItem:
+def _objection(involvement: Mine) -> DeskItem:
     """Return the task list item for an objection, worded for the person's role: handler, panel member or objector."""
-    one = mine.objection
-    what = OBJECTIONS[mine.part, one.state]
-    waits = mine.part == "objector" and one.state in ("received", "acknowledged")
-    args = {"code": one.code}
-    return DeskItem(what, "notices.objection", args, one.due_at, args, waits=waits)
+    objection = involvement.objection
+    title = OBJECTIONS[involvement.part, objection.state]
+    waits = involvement.part == "objector" and objection.state in ("received", "acknowledged")
+    args = {"code": objection.code}
+    return DeskItem(title, "notices.objection", args, objection.due_at, args, waits=waits)
 
 
-def _board(one: AtBoard, now: datetime) -> DeskItem:
+def _board(board_task: AtBoard, now: datetime) -> DeskItem:
     """Return the task list item for a worker's notice board or letter box task."""
-    notice = one.notice
+    notice = board_task.notice
     args = {"code": notice.code}
-    if one.what == "look":
+    if board_task.what == "look":
         return DeskItem(N_("去看看公示%(code)s还贴着没有"), "notices.notice", args, None, args)
-    if one.what == "new":
+    if board_task.what == "new":
         return DeskItem(
             N_("公示%(code)s截止时间顺延了：换贴新的，旧的揭下"), "notices.report_form", args, None, args
         )
-    if one.what == "post":
+    if board_task.what == "post":
         due = calendar_rules.add_working_days(notice.posted_at, 1, places.edition(notice.calendar_version))
         return DeskItem(N_("张贴公示%(code)s并登记"), "notices.report_form", args, due, args)
     return DeskItem(N_("核对公示%(code)s的意见箱"), "notices.notice", args, notice.gate_confirmed_at, args)
 
 
-def _by_number(lots: Sequence[Lot]) -> Iterable[Lot]:
+def _by_number(draws: Sequence[Lot]) -> Iterable[Lot]:
     """Return the draws with only one kept from each group that shares a public number."""
-    known = {(one.place_id, one.number_source) if one.purpose in TOGETHER else one.id: one for one in lots}
-    return known.values()
+    unique_draws = {
+        (draw.place_id, draw.number_source) if draw.purpose in TOGETHER else draw.id: draw for draw in draws
+    }
+    return unique_draws.values()
 
 
-def _lot(lot: Lot, now: datetime) -> DeskItem:
+def _lot(draw: Lot, now: datetime) -> DeskItem:
     """Return the task list item for entering a random draw's public number."""
     return DeskItem(
         N_("录入公开抽签的号码：%(source)s"),
         "notices.lot",
-        {"code": lot.code},
+        {"code": draw.code},
         None,
-        {"source": lot.number_source},
-        (NOT_YET,) if now < lot.number_due_at else (),
+        {"source": draw.number_source},
+        (NOT_YET,) if now < draw.number_due_at else (),
     )

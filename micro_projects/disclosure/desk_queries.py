@@ -49,14 +49,14 @@ def _at_board(actor: Actor, now: datetime) -> Executable:
     the letter box).
     """
     waiting = exists().where(NoticeSubject.notice_id == Notice.id, NoticeSubject.released_at.is_(None))
-    theirs = select(Place.id).where(in_or_below(Place.path, actor.paths("worker")))
+    place_ids = select(Place.id).where(in_or_below(Place.path, actor.paths("worker")))
     to_post = (Notice.ends_at > now) & ~down_queries.hangs()
     to_look = (Notice.ends_at > now) & down_queries.hinted()
     to_renew = (Notice.ends_at > now) & down_queries.hangs() & _outdated()
     to_empty = (Notice.ends_at <= now) & Notice.letter_box_at.is_(None) & waiting
     return (
         select(Notice, case((to_look, "look"), (to_post, "post"), (to_renew, "new"), else_="box"))
-        .where(Notice.place_id.in_(theirs), or_(to_look, to_post, to_renew, to_empty))
+        .where(Notice.place_id.in_(place_ids), or_(to_look, to_post, to_renew, to_empty))
         .order_by(Notice.ends_at, Notice.id)
         .limit(MOST)
     )
@@ -64,9 +64,10 @@ def _at_board(actor: Actor, now: datetime) -> Executable:
 
 def _outdated() -> ColumnElement[bool]:
     """Return the SQL condition that a `Notice` was extended after its last posting, so the paper is out of date."""
-    hung = select(func.max(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
+    last_posted_at = select(func.max(PostingReport.at)).where(PostingReport.notice_id == Notice.id)
     return exists().where(
-        NoticeExtension.notice_id == Notice.id, NoticeExtension.at >= hung.correlate(Notice).scalar_subquery()
+        NoticeExtension.notice_id == Notice.id,
+        NoticeExtension.at >= last_posted_at.correlate(Notice).scalar_subquery(),
     )
 
 
@@ -76,7 +77,8 @@ def _wanted() -> ColumnElement[bool]:
     """
     purposes = disclosure_hooks.select_lot_needed.kinds()
     return case(
-        *((Lot.purpose == one, disclosure_hooks.select_lot_needed(one)) for one in purposes), else_=true()
+        *((Lot.purpose == purpose, disclosure_hooks.select_lot_needed(purpose)) for purpose in purposes),
+        else_=true(),
     )
 
 

@@ -68,36 +68,44 @@ class _Asking:
         The queue is refilled hourly and after each audited action. A handler stays in it until no such objection is
         left.
         """
-        first, since = self.since is None, (now.date(), now.hour, newest_act(now))
+        is_first_run, since = self.since is None, (now.date(), now.hour, newest_act(now))
         if since != self.since:
             self.since, self.left = since, [*dict.fromkeys([*self.left, *bearing.handlers()])]
-        found = {one: bearing.set_aside(one) for one in self.left[: None if first else HANDLERS_IN_A_TICK]}
-        self.left = [*self.left[len(found) :], *(handler for handler, those in found.items() if those)]
-        self.asked += len(found)
-        return [one for those in found.values() for one in those]
+        conflicts = {
+            handler_id: bearing.set_aside(handler_id)
+            for handler_id in self.left[: None if is_first_run else HANDLERS_IN_A_TICK]
+        }
+        self.left = [
+            *self.left[len(conflicts) :],
+            *(handler for handler, objections in conflicts.items() if objections),
+        ]
+        self.asked += len(conflicts)
+        return [objection for objections in conflicts.values() for objection in objections]
 
 
 def _asking() -> _Asking:
     """Return this application's queue of handlers to check for conflicts of interest."""
-    asking: _Asking = current_app.extensions.setdefault("handlers_asked", _Asking())
-    return asking
+    queue: _Asking = current_app.extensions.setdefault("handlers_asked", _Asking())
+    return queue
 
 
 def overdue(now: datetime) -> Iterator[Due]:
     """Yield a job item for each objection that is overdue or whose handler must be replaced."""
     late = objection_queries.overdue(now)
     yield from _each(late)
-    for one in dict.fromkeys([*handling.left_behind(now), *_asking().set_aside(now)]):
-        if one not in late:
-            yield Due(f"{one.id}:{one.level}:{one.handler_id}:{one.due_at}:aside", now)
+    for objection in dict.fromkeys([*handling.left_behind(now), *_asking().set_aside(now)]):
+        if objection not in late:
+            yield Due(
+                f"{objection.id}:{objection.level}:{objection.handler_id}:{objection.due_at}:aside", now
+            )
 
 
 def escalate(due: Due, now: datetime) -> None:
     """Escalate an overdue objection, or replace its handler if the item's key ends in `:aside`."""
-    hand_on = (
+    reassign = (
         objection_deciding.replace_handler if due.key.endswith(":aside") else objection_deciding.escalate
     )
-    hand_on(CLOCK_ACTOR, _objection(due), now)
+    reassign(CLOCK_ACTOR, _objection(due), now)
 
 
 def unappealed(now: datetime) -> Iterator[Due]:
@@ -112,9 +120,9 @@ def lapse(due: Due, now: datetime) -> None:
 
 def _each(objections: Sequence[Objection]) -> Iterator[Due]:
     """Yield a job item for each objection, keyed by its id and deadline."""
-    for one in objections:
-        assert one.due_at is not None
-        yield Due(f"{one.id}:{one.due_at.isoformat()}", one.due_at)
+    for objection in objections:
+        assert objection.due_at is not None
+        yield Due(f"{objection.id}:{objection.due_at.isoformat()}", objection.due_at)
 
 
 def _objection(due: Due) -> Objection:
@@ -126,8 +134,8 @@ def outages(now: datetime) -> Iterator[Due]:
     """Yield a scheduler job item for each public notice whose period must be extended for a system outage, dated so
     that it runs before any hold is released.
     """
-    for one in extension_queries.owed():
-        yield Due(f"{one.notice.id}:{one.outage.id}", one.outage.starts_at)
+    for extension in extension_queries.owed():
+        yield Due(f"{extension.notice.id}:{extension.outage.id}", extension.outage.starts_at)
 
 
 def after_outage(due: Due, now: datetime) -> None:

@@ -41,39 +41,43 @@ from micro_projects.web.transactions import begin_write
 def notice(code: str) -> Any:
     """Show a notice with its content, deadline, objections and held subjects."""
     at = now()
-    posted = page_queries.posted(code)
-    subjects = queries.subjects(posted.notice.id)
-    reports = page_queries.reports(posted.notice.id)
-    objections = objection_queries.of_notice(posted.notice.id)
-    disclosed = page_queries.parts(posted.entry)
-    facts = page_queries.facts_of(disclosed)
-    state = showing.state(posted.notice, subjects, bool(reports), at)
+    page = page_queries.posted(code)
+    subjects = queries.subjects(page.notice.id)
+    reports = page_queries.reports(page.notice.id)
+    objections = objection_queries.of_notice(page.notice.id)
+    parts = page_queries.parts(page.entry)
+    facts = page_queries.facts_of(parts)
+    state = showing.state(page.notice, subjects, bool(reports), at)
     return render_template(
         "disclosure/notice.html",
-        **posted._asdict(),
-        title=showing.title(posted.notice),
-        sentence=showing.sentence(posted.entry),
+        **page._asdict(),
+        title=showing.title(page.notice),
+        sentence=showing.sentence(page.entry),
         state=state,
-        owed=posted.was_down and state.word == "waiting" and extension_queries.seems_over(posted.notice, at),
-        kind=KINDS[posted.notice.kind],
+        owed=page.was_down and state.word == "waiting" and extension_queries.seems_over(page.notice, at),
+        kind=KINDS[page.notice.kind],
         said=facts,
         glance=facts_view.overview(facts or {}),
-        block=showing.content(posted.entry.kind, facts or {}),
+        block=showing.content(page.entry.kind, facts or {}),
         pack=showing.pack_shown(facts or {}),
-        limits=posted.of_cycle and posted.of_cycle.pack,
-        parts=disclosed,
+        limits=page.of_cycle and page.of_cycle.pack,
+        parts=parts,
         part_name=part_name,
         subjects=subjects,
-        described=page_queries.described(s.subject for s in subjects),
+        described=page_queries.described(item.subject for item in subjects),
         objections=objections,
-        open_ones=[(o, about) for o, about in objections if o.state in objection_rules.OPEN],
-        extensions=extension_queries.of_notice(posted.notice.id),
+        open_ones=[
+            (objection, subject)
+            for objection, subject in objections
+            if objection.state in objection_rules.OPEN
+        ],
+        extensions=extension_queries.of_notice(page.notice.id),
         words=objection_rules,
         reports=reports,
         down_words=down_rules.WHAT,
-        siblings=page_queries.siblings(posted.notice),
-        sheets=posted.sheets(disclosed),
-        works=may(get_actor_or_none(), "notice.report_posted", posted.notice.place_id, posted.notice.path),
+        siblings=page_queries.siblings(page.notice),
+        sheets=page.sheets(parts),
+        works=may(get_actor_or_none(), "notice.report_posted", page.notice.place_id, page.notice.path),
         at=at,
     )
 
@@ -82,19 +86,19 @@ def notice(code: str) -> Any:
 @allow("notice.read")
 def notice_json(code: str) -> Any:
     """Return a notice's log entry, facts and period as JSON."""
-    posted = page_queries.posted(code)
-    one = posted.notice
+    page = page_queries.posted(code)
+    notice_row = page.notice
     return jsonify(
-        code=one.code,
-        kind=one.kind,
-        entry=json.loads(posted.entry.entry),
-        log=posted.log.code,
-        index=one.log_index,
-        posted_at=one.posted_at.isoformat(),
-        ends_at=one.ends_at.isoformat() if one.ends_at else None,
-        provisional=one.provisional,
-        facts=page_queries.facts_of(page_queries.parts(posted.entry)),
-        held={s.code: s.open for s in queries.subjects(one.id)},
+        code=notice_row.code,
+        kind=notice_row.kind,
+        entry=json.loads(page.entry.entry),
+        log=page.log.code,
+        index=notice_row.log_index,
+        posted_at=notice_row.posted_at.isoformat(),
+        ends_at=notice_row.ends_at.isoformat() if notice_row.ends_at else None,
+        provisional=notice_row.provisional,
+        facts=page_queries.facts_of(page_queries.parts(page.entry)),
+        held={item.code: item.open for item in queries.subjects(notice_row.id)},
     )
 
 
@@ -102,14 +106,14 @@ def notice_json(code: str) -> Any:
 @allow("notice.read")
 def of_place(place: str) -> Any:
     """Show an area's notices, with those open to objections first."""
-    found = places.place(place)
+    area = places.place(place)
     rank, _, number = paging.after().partition("-")
     last = parse_integer(number)
     after = (int(rank), last) if rank in ("0", "1") and last is not None else None
-    rows = page_queries.listed(found.path, now(), after, paging.SIZE + 1)
+    rows = page_queries.listed(area.path, now(), after, paging.SIZE + 1)
     page = paging.page(rows, lambda row: f"{row.rank}-{row.notice.id}")
     return render_template(
-        "disclosure/list.html", place=found, page=page, showing=showing, first=after is None
+        "disclosure/list.html", place=area, page=page, showing=showing, first=after is None
     )
 
 
@@ -124,50 +128,51 @@ def report_form(code: str) -> Any:
 @allow("notice.report_posted")
 def report(code: str) -> Any:
     """Record that a notice was posted on a board, with the uploaded photo."""
-    one, form = queries.notice(code), ReportPosted()
+    notice_row, form = queries.notice(code), ReportPosted()
 
-    def do(at: datetime) -> None:
+    def record_posting(at: datetime) -> None:
         """Store the uploaded photo and record that the notice was posted on the board named in the form."""
-        file_id = _kept(form, one, at)
-        actions.report_posted(get_actor(), one, form.board.data, file_id, at)
+        file_id = _kept(form, notice_row, at)
+        actions.report_posted(get_actor(), notice_row, form.board.data, file_id, at)
 
     return handle_form(
         form,
-        do,
-        lambda refused: _report_page(one, form, refused),
+        record_posting,
+        lambda refused: _report_page(notice_row, form, refused),
         url_for("notices.notice", code=code),
         within=publish,
     )
 
 
-def _kept(form: ReportPosted, one: Any, at: Any) -> int | None:
+def _kept(form: ReportPosted, notice_row: Any, at: Any) -> int | None:
     """Attach the form's photo of a posted notice to the notice's cycle or project; return its file id, or None if
     there is none.
     """
     prepared = form.photo.prepared
     if prepared is None:
         return None
-    entry = queries.entry_of(one)
+    entry = queries.entry_of(notice_row)
     ref = Subject(entry.subject_kind or "", entry.subject_id or 0)
     return file_actions.attach_file(
-        get_actor(), prepared, ref, one.place_id, one.path, form.photo_alt.data, at
+        get_actor(), prepared, ref, notice_row.place_id, notice_row.path, form.photo_alt.data, at
     ).id
 
 
-def _report_page(one: Any, form: ReportPosted, refused: Refused | None = None) -> str:
+def _report_page(notice_row: Any, form: ReportPosted, refused: Refused | None = None) -> str:
     """Render the posting report form for a notice. Raises `Refused` without permission."""
-    require(may(get_actor(), "notice.report_posted", one.place_id, one.path), NOT_ALLOWED)
+    require(may(get_actor(), "notice.report_posted", notice_row.place_id, notice_row.path), NOT_ALLOWED)
     extra = format_refusal_lines(refused)
     return render_template(
         "disclosure/report.html",
-        notice=one,
+        notice=notice_row,
         form=form,
         extra=extra,
-        title=showing.title(one),
-        boards=down_queries.boards(one.place_id),
-        sheets=sheet_queries.forms_made(one.id),
+        title=showing.title(notice_row),
+        boards=down_queries.boards(notice_row.place_id),
+        sheets=sheet_queries.forms_made(notice_row.id),
         lacking=[
-            f"{char}（U+{ord(char):04X}）" for char in sheet_data.lacking(page_queries.posted(one.code))
+            f"{char}（U+{ord(char):04X}）"
+            for char in sheet_data.lacking(page_queries.posted(notice_row.code))
         ],
     )
 
@@ -176,7 +181,7 @@ def _report_page(one: Any, form: ReportPosted, refused: Refused | None = None) -
 @allow("notice.confirm_letter_box")
 def letter_box(code: str) -> Any:
     """Record that a worker checked the letter box after the notice ended."""
-    one = queries.notice(code)
+    notice_row = queries.notice(code)
     with begin_write() as at:
-        actions.confirm_letter_box(get_actor(), one, at)
+        actions.confirm_letter_box(get_actor(), notice_row, at)
     return redirect(url_for("notices.notice", code=code), 303)

@@ -56,22 +56,22 @@ def money() -> Iterator[Finding]:
     Requires paid ≤ contracted + supplements ≤ approved + supplements + contributions, and public money within the
     project's cap.
     """
-    moved = _moved()
+    totals = _moved()
     query = select(Project, SubjectRow.code).join(SubjectRow, SubjectRow.id == Project.id)
     for project, code in db.session.execute(query):
-        sums = moved[project.id]
-        more = sums["supplement"] + sums["rescope"]
+        sums = totals[project.id]
+        added = sums["supplement"] + sums["rescope"]
         # The unused part of a replaced contract returned to the project.
         contracted = sums["contract"] - sums["replace"] + sums["supplement"] - sums["reduce"]
-        if project.id in moved and not project.is_imported and sums["commit"] != project.approved.fen:
+        if project.id in totals and not project.is_imported and sums["commit"] != project.approved.fen:
             yield Finding(
                 LEDGER, f"project {code}: {sums['commit']} fen were committed, not what was resolved"
             )
         if sums["pay"] - sums["reverse"] > contracted:
             yield Finding(LEDGER, f"project {code}: payments pass what was contracted and added")
-        if contracted > project.approved.fen + more + sums["contribute"]:
+        if contracted > project.approved.fen + added + sums["contribute"]:
             yield Finding(LEDGER, f"project {code}: contracts pass what was resolved")
-        if project.approved.fen + more > project.cap.fen:
+        if project.approved.fen + added > project.cap.fen:
             yield Finding(LEDGER, f"project {code}: resolved and added pass the cap of its kind")
 
 
@@ -91,10 +91,10 @@ def _moved() -> defaultdict[int, defaultdict[str, int]]:
         )
         .group_by(Posting.subject_id, Posting.act, debit.kind)
     )
-    found: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))
-    for project, act, into, amount in db.session.execute(query):
-        found[project][_COUNTED_AS.get((act, into), act)] += _fen(amount)
-    return found
+    totals: defaultdict[int, defaultdict[str, int]] = defaultdict(lambda: defaultdict(int))
+    for project, act, account_kind, amount in db.session.execute(query):
+        totals[project][_COUNTED_AS.get((act, account_kind), act)] += _fen(amount)
+    return totals
 
 
 def _fen(amount: object) -> int:
@@ -128,9 +128,11 @@ def plans() -> Iterator[Finding]:
         if advance.fen + _fen(planned) > amount.fen:
             yield Finding(LEDGER, f"project {code}: its payment plan passes its contract")
     invoice = (PaymentRequest.invoice_issuer, PaymentRequest.invoice_number)
-    own = PaymentRequest.used_before.is_(False)
-    twice = select(*invoice).where(PaymentRequest.state.not_in(VOID_PAYMENTS), own).group_by(*invoice)
-    for issuer, number in db.session.execute(twice.having(func.count() > 1)):
+    is_first_use = PaymentRequest.used_before.is_(False)
+    duplicates = (
+        select(*invoice).where(PaymentRequest.state.not_in(VOID_PAYMENTS), is_first_use).group_by(*invoice)
+    )
+    for issuer, number in db.session.execute(duplicates.having(func.count() > 1)):
         yield Finding(LEDGER, f"invoice {number} of {issuer} was used before")
 
 
@@ -144,7 +146,7 @@ def paid_once() -> Iterator[Finding]:
     query = select(
         SubjectRow.code, row.number, row.state, row.amount, _moved_for(*PAYING), _moved_for("reverse")
     )
-    for code, number, state, amount, fen, back in db.session.execute(
+    for code, number, state, amount, fen, reversed_fen in db.session.execute(
         query.join(SubjectRow, SubjectRow.id == row.project_id)
     ):
         where = f"project {code}: payment {number}"
@@ -152,10 +154,10 @@ def paid_once() -> Iterator[Finding]:
             yield Finding(ONCE, f"{where} is not in the ledger as released: {_fen(fen)} fen were moved")
         elif state not in ("released", "reversed") and _fen(fen):
             yield Finding(ONCE, f"{where}: {_fen(fen)} fen were moved without a released request")
-        if _fen(back) != (amount.fen if state == "reversed" else 0):
-            yield Finding(ONCE, f"{where} is {state}, and {_fen(back)} fen were taken back")
-    known = exists().where(PaymentRequest.id == Posting.voucher_id)
-    for number in db.session.scalars(select(Posting.number).where(Posting.act.in_(PAYING), ~known)):
+        if _fen(reversed_fen) != (amount.fen if state == "reversed" else 0):
+            yield Finding(ONCE, f"{where} is {state}, and {_fen(reversed_fen)} fen were taken back")
+    has_request = exists().where(PaymentRequest.id == Posting.voucher_id)
+    for number in db.session.scalars(select(Posting.number).where(Posting.act.in_(PAYING), ~has_request)):
         yield Finding(ONCE, f"posting {number} paid without a released request")
     settled = exists().where(Settlement.project_id == Project.id)
     lost = select(SubjectRow.code).join(Project, Project.id == SubjectRow.id)
@@ -182,57 +184,66 @@ def payments() -> Iterator[Finding]:
     Also checks that a second person confirmed each reversal and that the audit trail names the same people.
     """
     row = PaymentRequest
-    same = or_(
+    same_person = or_(
         row.verified_by == row.requested_by,
         row.released_by == row.requested_by,
         row.released_by == row.verified_by,
         and_(row.state == "released", or_(row.verified_by.is_(None), row.released_by.is_(None))),
     )
     query = select(SubjectRow.code, row.number).join(SubjectRow, SubjectRow.id == row.project_id)
-    for code, number in db.session.execute(query.where(same)):
+    for code, number in db.session.execute(query.where(same_person)):
         yield Finding(PEOPLE, f"project {code}: payment {number} was not carried by three people")
-    seen_back = exists().where(
+    has_confirmed_reversal = exists().where(
         Reversal.request_id == row.id,
         Reversal.confirmed.is_(True),
         Reversal.decided_by.not_in((Reversal.proposed_by, row.released_by, row.requested_by)),
     )
-    for code, number in db.session.execute(query.where(row.state == "reversed", ~seen_back)):
+    for code, number in db.session.execute(query.where(row.state == "reversed", ~has_confirmed_reversal)):
         yield Finding(PEOPLE, f"project {code}: payment {number} was reversed without a second person")
-    for act, who in (("payment.verify", row.verified_by), ("payment.release", row.released_by)):
-        said = JournalEntry.person_id
+    for act, person_column in (("payment.verify", row.verified_by), ("payment.release", row.released_by)):
+        audited_person = JournalEntry.person_id
         other = query.join(JournalEntry, and_(JournalEntry.act == act, JournalEntry.subject_id == row.id))
-        for code, number in db.session.execute(other.where(or_(who.is_(None), said != who))):
+        for code, number in db.session.execute(
+            other.where(or_(person_column.is_(None), audited_person != person_column))
+        ):
             yield Finding(PEOPLE, f"project {code}: the journal names somebody else for {act} of {number}")
 
 
 def work() -> Iterator[Finding]:
     """Yield findings for milestones and acceptances that were not checked by independent people."""
-    m, a = Milestone, Acceptance
+    milestone, acceptance = Milestone, Acceptance
     passed = exists().where(
-        MilestoneCheck.milestone_id == m.id,
+        MilestoneCheck.milestone_id == milestone.id,
         MilestoneCheck.kind == "verification",
         MilestoneCheck.passed,
-        MilestoneCheck.by_id == m.verified_by,
+        MilestoneCheck.by_id == milestone.verified_by,
     )
-    own = or_(
-        m.inspected_by == m.delivered_by,
-        m.verified_by == m.delivered_by,
-        m.verified_by == m.inspected_by,
-        and_(m.state == "verified", or_(m.verified_by.is_(None), m.inspected_by.is_(None), ~passed)),
+    not_independent = or_(
+        milestone.inspected_by == milestone.delivered_by,
+        milestone.verified_by == milestone.delivered_by,
+        milestone.verified_by == milestone.inspected_by,
+        and_(
+            milestone.state == "verified",
+            or_(milestone.verified_by.is_(None), milestone.inspected_by.is_(None), ~passed),
+        ),
     )
-    query: Any = select(SubjectRow.code, m.number).join(SubjectRow, SubjectRow.id == m.project_id)
-    for code, number in db.session.execute(query.where(own)):
+    query: Any = select(SubjectRow.code, milestone.number).join(
+        SubjectRow, SubjectRow.id == milestone.project_id
+    )
+    for code, number in db.session.execute(query.where(not_independent)):
         yield Finding(
             PEOPLE, f"project {code}: milestone {number} was not done, inspected and verified by three people"
         )
-    signed = or_(
-        and_(a.confirmed_by.is_not(None), a.cosigned_by.is_(None)),
-        a.cosigned_by == a.requested_by,
-        a.confirmed_by == a.requested_by,
-        a.confirmed_by == a.cosigned_by,
+    badly_signed = or_(
+        and_(acceptance.confirmed_by.is_not(None), acceptance.cosigned_by.is_(None)),
+        acceptance.cosigned_by == acceptance.requested_by,
+        acceptance.confirmed_by == acceptance.requested_by,
+        acceptance.confirmed_by == acceptance.cosigned_by,
     )
-    query = select(SubjectRow.code, a.number).join(SubjectRow, SubjectRow.id == a.project_id)
-    for code, number in db.session.execute(query.where(signed)):
+    query = select(SubjectRow.code, acceptance.number).join(
+        SubjectRow, SubjectRow.id == acceptance.project_id
+    )
+    for code, number in db.session.execute(query.where(badly_signed)):
         yield Finding(PEOPLE, f"project {code}: acceptance {number} was not co-signed by another person")
 
 
@@ -252,11 +263,11 @@ def waits() -> Iterator[Finding]:
         .where(Contract.ended_at.is_(None))
         .group_by(SubjectRow.code)
     )
-    for code, whole in db.session.execute(weights):
-        if whole != 100:
+    for code, total_weight in db.session.execute(weights):
+        if total_weight != 100:
             yield Finding(
                 STUCK,
-                f"project {code}: the weights of its milestones make {whole} %: never done",
+                f"project {code}: the weights of its milestones make {total_weight} %: never done",
             )
 
 

@@ -47,11 +47,11 @@ def to_report(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
 
 def select_retention(today: Day) -> Select[*tuple[Any, ...]]:
     """Select projects whose warranty has ended with retention still held and contractors not yet notified."""
-    told = exists().where(DueWork.job == "project.retention", DueWork.key == cast(Project.id, Text))
-    kept = (LedgerAccount.owner_id == Project.id) & (LedgerAccount.kind == "retention")
-    query = select(Project.id, Project.retention_until).join(LedgerAccount, kept)
-    over = (Project.retention_until <= today) & Project.state.not_in(BEING_ACCEPTED)
-    return query.where(LedgerAccount.balance > inline_literal(0), over, ~told)
+    was_notified = exists().where(DueWork.job == "project.retention", DueWork.key == cast(Project.id, Text))
+    is_retention_account = (LedgerAccount.owner_id == Project.id) & (LedgerAccount.kind == "retention")
+    query = select(Project.id, Project.retention_until).join(LedgerAccount, is_retention_account)
+    warranty_ended = (Project.retention_until <= today) & Project.state.not_in(BEING_ACCEPTED)
+    return query.where(LedgerAccount.balance > inline_literal(0), warranty_ended, ~was_notified)
 
 
 def select_unasked_mendings(now: Moment) -> Select[*tuple[Any, ...]]:
@@ -72,12 +72,12 @@ def select_suspended_awards(now: Moment) -> Select[*tuple[Any, ...]]:
 
 def select_left_running() -> Select[*tuple[Any, ...]]:
     """Select terminated projects that still have an open variation, pause or delivery task."""
-    left = or_(
+    has_open_work = or_(
         exists().where(Variation.project_id == Project.id, Variation.state.in_(OPEN_VARIATIONS)),
         exists().where(Pause.project_id == Project.id, Pause.resumed_at.is_(None)),
         exists().where(Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.what.in_(OF_RUNNING)),
     )
-    return select(Project.id, Project.state_since).where(Project.state == "terminated", left)
+    return select(Project.id, Project.state_since).where(Project.state == "terminated", has_open_work)
 
 
 def overdue(now: datetime) -> Sequence[tuple[int, datetime]]:

@@ -62,8 +62,8 @@ def import_ledger(
     )
     click.echo(", ".join(f"{name} {plan.add_up(name)}" for name in AMOUNTS))
     if running and not check:
-        who = "a second person confirms" if login else "one person checks and another confirms"
-        click.echo(f"running projects continue once {who} their balances at /imported-projects")
+        confirmation_note = "a second person confirms" if login else "one person checks and another confirms"
+        click.echo(f"running projects continue once {confirmation_note} their balances at /imported-projects")
 
 
 COMMANDS = (projects,)

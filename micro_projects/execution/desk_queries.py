@@ -77,8 +77,8 @@ def waiting_for(actor: Actor, limit: int = MOST, now: datetime | None = None) ->
     rows = db.session.execute(*_waiting_for(actor, supervised, limit)).all()
     # Conflicts of interest for repairs and ledger reversals are not stored, so they are computed here.
     at = now or context.now()
-    mendings = [row[-1] for row in rows if row[-1] is not None and row[0] != "confirm_strike"]
-    barred = mendings_barred(actor.id, mendings, at) if mendings else set()
+    repair_payments = [row[-1] for row in rows if row[-1] is not None and row[0] != "confirm_strike"]
+    barred = mendings_barred(actor.id, repair_payments, at) if repair_payments else set()
     return [
         Row(*row)
         for *row, key in rows
@@ -92,15 +92,15 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
 
     Tasks barred by a conflict of interest or by separation of duties are left out.
     """
-    mine = [
-        and_(_turn_of(h.role), starts_with(SubjectRow.path, h.path))
-        for h in actor.holdings
-        if h.role in OFFICES
+    role_conditions = [
+        and_(_turn_of(holding.role), starts_with(SubjectRow.path, holding.path))
+        for holding in actor.holdings
+        if holding.role in OFFICES
     ]
     if actor.roles & {"contractor", "worker"}:
-        mine.append(and_(Wait.holder == "contractor", _of_firm(actor.id)))
+        role_conditions.append(and_(Wait.holder == "contractor", _of_firm(actor.id)))
     if "supervisor" in actor.roles:
-        mine.append(and_(Wait.holder == "supervisor", Wait.project_id.in_(supervised)))
+        role_conditions.append(and_(Wait.holder == "supervisor", Wait.project_id.in_(supervised)))
     work = aliased(Wait)
     unfinished = exists().where(
         work.project_id == Wait.project_id,
@@ -108,38 +108,38 @@ def _waiting_for(actor: Actor, supervised: Sequence[int], limit: int) -> Executa
         work.what.in_(("deliver", "inspect", "verify")),
     )
     tied = select_tied_to_payee(Wait.ref_id).where(BidderTie.person_id == actor.id).exists()
-    said = exists().where(Impression.id == Wait.ref_id, Impression.author_id == actor.id)
-    mending = select(PaymentRequest.id).where(
+    wrote_feedback = exists().where(Impression.id == Wait.ref_id, Impression.author_id == actor.id)
+    repair_payment = select(PaymentRequest.id).where(
         PaymentRequest.id == Wait.ref_id, PaymentRequest.mending_id.is_not(None)
     )
-    waits = (
+    tasks = (
         select(Wait.what, Wait.title, Wait.due_at, SubjectRow.code, Project.title)
-        .add_columns(case((Wait.what.in_(OF_PAYMENTS), mending.scalar_subquery())).label("mending"))
+        .add_columns(case((Wait.what.in_(OF_PAYMENTS), repair_payment.scalar_subquery())).label("mending"))
         .join(Project, Project.id == Wait.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .where(
             Wait.met_at.is_(None),
-            or_(false(), *mine),
+            or_(false(), *role_conditions),
             Wait.what != "draw_evaluation",  # Listed separately, as a random draw.
             or_(Wait.what != "request_acceptance", ~unfinished),
             or_(Wait.what != "confirm_reversal", ~_had_a_hand(actor.id)),
             or_(Wait.what != "decide_account", ~_took_part(actor.id)),
-            or_(Wait.what != "answer_impression", ~said),
+            or_(Wait.what != "answer_impression", ~wrote_feedback),
             ~_took_the_step_before(actor.id),
             or_(Wait.what.not_in(APART), ~has_interest(actor.id)),
             or_(Wait.what.not_in(OF_PAYMENTS), ~tied),
         )
     )
     if "admin" in actor.roles:
-        waits = waits.where(Wait.what.not_in(OF_PAYMENTS))
-    more = [_speakers_to_confirm(actor)] if "finance" in actor.roles else []
+        tasks = tasks.where(Wait.what.not_in(OF_PAYMENTS))
+    extra_selects = [_speakers_to_confirm(actor)] if "finance" in actor.roles else []
     if actor.roles & STRIKING and "admin" not in actor.roles:
-        more.append(_strikes_to_confirm(actor))
-    if not more:
-        return waits.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id).limit(limit)
-    both = union_all(waits.add_columns(Wait.id), *more).subquery()
-    *shown, order = both.c
-    return select(*shown).order_by(both.c.due_at.is_(None), both.c.due_at, order).limit(limit)
+        extra_selects.append(_strikes_to_confirm(actor))
+    if not extra_selects:
+        return tasks.order_by(Wait.due_at.is_(None), Wait.due_at, Wait.id).limit(limit)
+    combined = union_all(tasks.add_columns(Wait.id), *extra_selects).subquery()
+    *columns, order = combined.c
+    return select(*columns).order_by(combined.c.due_at.is_(None), combined.c.due_at, order).limit(limit)
 
 
 def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
@@ -147,9 +147,9 @@ def _speakers_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
 
     Rows are ("confirm_speaker", "", NULL deadline, credit code, contractor name, NULL, change id).
     """
-    change, firm = SpeakerChange, (Contractor.credit_code, Contractor.name)
+    change, contractor_columns = SpeakerChange, (Contractor.credit_code, Contractor.name)
     return (
-        select(literal("confirm_speaker"), literal(""), null(), *firm, null(), change.id)
+        select(literal("confirm_speaker"), literal(""), null(), *contractor_columns, null(), change.id)
         .join(Contractor, Contractor.id == change.contractor_id)
         .where(change.confirmed.is_(None), change.proposed_by != actor.id)
         .where(change.new_id != actor.id, ~found_tied(actor.id))
@@ -163,15 +163,17 @@ def _strikes_to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
     Rows are ("confirm_strike", posting number, NULL deadline, project code, title, reversal id, reversal id again
     for ordering).
     """
-    about = (cast(Strike.number, String), null(), SubjectRow.code, Project.title)
-    here = [starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in STRIKING]
+    columns = (cast(Strike.number, String), null(), SubjectRow.code, Project.title)
+    area_conditions = [
+        starts_with(SubjectRow.path, holding.path) for holding in actor.holdings if holding.role in STRIKING
+    ]
     return (
-        select(literal("confirm_strike"), *about, Strike.id.label("strike"), Strike.id)
+        select(literal("confirm_strike"), *columns, Strike.id.label("strike"), Strike.id)
         .select_from(Strike)
         .join(Posting, and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number))
         .join(Project, Project.id == Posting.subject_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(Strike.decided_at.is_(None), Strike.proposed_by != actor.id, or_(*here))
+        .where(Strike.decided_at.is_(None), Strike.proposed_by != actor.id, or_(*area_conditions))
     )
 
 
@@ -181,18 +183,18 @@ def _turn_of(role: str) -> ColumnElement[bool]:
     Finance or an officer confirms payment reversals. Officers handle disputed final accounts, as does the district
     once they are overdue.
     """
-    own, account = Wait.holder == role, Wait.what.in_(OF_ACCOUNT)
+    is_holder, is_account_task = Wait.holder == role, Wait.what.in_(OF_ACCOUNT)
     if role == "worker":  # also enters the documents of providers that work on paper
         on_paper = select(Contract.id).join(Contractor, Contractor.id == Contract.contractor_id)
         on_paper = on_paper.where(
             Contract.project_id == Wait.project_id, Contract.ended_at.is_(None), Contractor.on_paper
         )
-        return own | ((Wait.holder == "contractor") & on_paper.exists())
+        return is_holder | ((Wait.holder == "contractor") & on_paper.exists())
     if role == "district":
-        return account & (own | Wait.overdue_at.is_not(None))
+        return is_account_task & (is_holder | Wait.overdue_at.is_not(None))
     if role == "officer":
-        own |= account
-    return or_(own, Wait.what == "confirm_reversal") if role in ("finance", "officer") else own
+        is_holder |= is_account_task
+    return or_(is_holder, Wait.what == "confirm_reversal") if role in ("finance", "officer") else is_holder
 
 
 def _took_the_step_before(person_id: int) -> ColumnElement[bool]:
@@ -219,7 +221,7 @@ def _took_the_step_before(person_id: int) -> ColumnElement[bool]:
         Variation.state.in_(OPEN_VARIATIONS),
         Variation.proposed_by == person_id,
     )
-    ending = exists().where(
+    termination = exists().where(
         Termination.project_id == Wait.project_id,
         Termination.closed_at.is_(None),
         Termination.proposed_by == person_id,
@@ -229,7 +231,7 @@ def _took_the_step_before(person_id: int) -> ColumnElement[bool]:
         (Wait.what == "verify", milestone),
         (Wait.what == "accept", acceptance),
         (Wait.what == "vary_officer", variation),
-        (Wait.what == "replace_finance", ending),
+        (Wait.what == "replace_finance", termination),
         else_=false(),
     )
 
@@ -251,8 +253,8 @@ def _took_part(person_id: int) -> ColumnElement[bool]:
     answered = exists().where(
         SettlementDraft.project_id == Wait.project_id, SettlementDraft.answered_by == person_id
     )
-    did = exists().where(JournalEntry.about_id == Wait.project_id, JournalEntry.person_id == person_id)
-    return or_(answered, did.where(HAD_A_HAND))
+    acted = exists().where(JournalEntry.about_id == Wait.project_id, JournalEntry.person_id == person_id)
+    return or_(answered, acted.where(HAD_A_HAND))
 
 
 def _of_firm(person_id: int) -> ColumnElement[bool]:
@@ -260,22 +262,22 @@ def _of_firm(person_id: int) -> ColumnElement[bool]:
 
     Covers the contract in force, repair orders and money outstanding under ended contracts.
     """
-    signed = (
+    contract_ids = (
         select(Contract.id)
         .join(Contractor, Contractor.id == Contract.contractor_id)
         .where(Contractor.person_id == person_id)
     )
-    in_force = select(Contract.project_id).where(Contract.id.in_(signed), Contract.ended_at.is_(None))
-    asked = select(PaymentRequest.id).where(PaymentRequest.contract_id.in_(signed))
-    mends = (
+    in_force = select(Contract.project_id).where(Contract.id.in_(contract_ids), Contract.ended_at.is_(None))
+    request_ids = select(PaymentRequest.id).where(PaymentRequest.contract_id.in_(contract_ids))
+    repair_ids = (
         select(Mending.id)
         .join(Contractor, Contractor.id == Mending.contractor_id)
         .where(Contractor.person_id == person_id)
     )
     return case(
-        (and_(Wait.what.in_(("reclaim", "ask_rest")), Wait.ref_id > 0), Wait.ref_id.in_(signed)),
-        (Wait.what == "request_again", Wait.ref_id.in_(asked)),
-        (Wait.what == "mend", Wait.ref_id.in_(mends)),
+        (and_(Wait.what.in_(("reclaim", "ask_rest")), Wait.ref_id > 0), Wait.ref_id.in_(contract_ids)),
+        (Wait.what == "request_again", Wait.ref_id.in_(request_ids)),
+        (Wait.what == "mend", Wait.ref_id.in_(repair_ids)),
         else_=Wait.project_id.in_(in_force),
     )
 

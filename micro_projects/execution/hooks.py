@@ -66,7 +66,7 @@ from micro_projects.web.i18n.messages import AgendaDue, Sentence, build_message
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """Return the title and URL of each given project, keyed by id."""
     rows = db.session.scalars(*_with_ids(list(ids)))
-    return {p.id: Described(p.title, f"/projects/{p.code}") for p in rows}
+    return {project.id: Described(project.title, f"/projects/{project.code}") for project in rows}
 
 
 @built_once
@@ -116,8 +116,8 @@ def waits_for(subject_id: int, notice: Any) -> bool:
         return False
     if notice.kind != "E1":
         return True
-    made = award_queries.award(subject_id)
-    return made is not None and firm_queries.suspended_until(made.contractor_id, context.now()) is None
+    award = award_queries.award(subject_id)
+    return award is not None and firm_queries.suspended_until(award.contractor_id, context.now()) is None
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
@@ -181,26 +181,26 @@ def disclosed_of_cycle(ref: Subject, kind: str, sentence: Sentence, at: datetime
 
 def vary_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return agenda items for a community's variations that await a council motion."""
-    asked = asked_queries.variations_for_council(place_id)
-    until = waiting.until([p for p, _ in asked], "vary_council")
+    pending = asked_queries.variations_for_council(place_id)
+    until = waiting.until([project for project, _ in pending], "vary_council")
     return [
         AgendaDue(
-            p.ref,
-            p.code,
-            build_message(N_("项目“%(title)s”的变更"), title=p.title),
+            project.ref,
+            project.code,
+            build_message(N_("项目“%(title)s”的变更"), title=project.title),
             build_message(
                 N_(
                     "同意项目“%(title)s”第%(number)d号变更：金额变化%(amount)s，工期变化%(days)d天。理由：%(reason)s"
                 ),
-                title=p.title,
-                number=v.number,
-                amount=v.amount,
-                days=v.days,
-                reason=v.reason_told,
+                title=project.title,
+                number=variation.number,
+                amount=variation.amount,
+                days=variation.days,
+                reason=variation.reason_told,
             ),
-            until=until.get(p.id),
+            until=until.get(project.id),
         )
-        for p, v in asked
+        for project, variation in pending
     ]
 
 
@@ -220,30 +220,37 @@ SIDE = N_("承接单位的说明见项目页。")
 SILENT = N_("承接单位没有按期说明情况。")
 
 
-def _side(made: Termination) -> Sentence | str:
+def _side(termination: Termination) -> Sentence | str:
     """Return the sentence of a council motion to terminate a project that says whether the contractor responded;
     empty if there is no contractor.
 
     A late response is ignored so that the text of a called motion does not change.
     """
-    if made.hear_until is None:
+    if termination.hear_until is None:
         return ""
-    return build_message(SIDE if made.heard_at and made.heard_at <= made.hear_until else SILENT)
+    return build_message(
+        SIDE if termination.heard_at and termination.heard_at <= termination.hear_until else SILENT
+    )
 
 
 def terminate_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return agenda items for proposed terminations whose contractor has responded or run out of time."""
-    asked = asked_queries.terminations_for_council(place_id, now)
-    until = waiting.until([p for p, _ in asked], "terminate_council")
+    pending = asked_queries.terminations_for_council(place_id, now)
+    until = waiting.until([project for project, _ in pending], "terminate_council")
     return [
         AgendaDue(
-            p.ref,
-            p.code,
-            build_message(N_("终止项目“%(title)s”"), title=p.title),
-            build_message(TERMINATE[t.fault], title=p.title, side=_side(t), reason=t.reason_told),
-            until=until.get(p.id),
+            project.ref,
+            project.code,
+            build_message(N_("终止项目“%(title)s”"), title=project.title),
+            build_message(
+                TERMINATE[termination.fault],
+                title=project.title,
+                side=_side(termination),
+                reason=termination.reason_told,
+            ),
+            until=until.get(project.id),
         )
-        for p, t in asked
+        for project, termination in pending
     ]
 
 
@@ -262,14 +269,16 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     state = db.session.get_one(Proposal, proposal_id).state  # Already loaded on the proposal page.
     if state not in ("approved", "urgent", "ratified", "not_ratified"):
         return None
-    born = asked_queries.of_proposal(proposal_id)
-    if born is None:
+    project = asked_queries.of_proposal(proposal_id)
+    if project is None:
         return None
-    said = ENDED.get(born.state, None if state == "approved" else ANSWERS_NOW[state])
+    status_text = ENDED.get(project.state, None if state == "approved" else ANSWERS_NOW[state])
     return {
-        "title": _("项目：%(state)s", state=_(STATES[born.state])),
-        "url": url_for("projects.project", code=born.code),
-        "now": _(said) if said else _("已经立项，项目%(state)s。", state=_(STATES[born.state])),
+        "title": _("项目：%(state)s", state=_(STATES[project.state])),
+        "url": url_for("projects.project", code=project.code),
+        "now": _(status_text)
+        if status_text
+        else _("已经立项，项目%(state)s。", state=_(STATES[project.state])),
     }
 
 

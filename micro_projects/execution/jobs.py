@@ -65,14 +65,14 @@ def tell_retention(due: Due, now: datetime) -> None:
 
 def unasked_mendings(now: datetime) -> Iterator[Due]:
     """Yield a due item for each repair order whose payment was not requested in time."""
-    for mending_id, at in db.session.execute(clock_queries.select_unasked_mendings(now)):
-        yield Due(str(mending_id), at + retention_queries.ASKED_WITHIN)
+    for repair_id, at in db.session.execute(clock_queries.select_unasked_mendings(now)):
+        yield Due(str(repair_id), at + retention_queries.ASKED_WITHIN)
 
 
 def let_mending_lapse(due: Due, now: datetime) -> None:
     """Let the repair order identified by `due` lapse."""
-    mending = db.session.get_one(Mending, int(due.key))
-    retention_actions.let_mending_lapse(CLOCK_ACTOR, queries.by_id(mending.project_id), mending, now)
+    repair = db.session.get_one(Mending, int(due.key))
+    retention_actions.let_mending_lapse(CLOCK_ACTOR, queries.by_id(repair.project_id), repair, now)
 
 
 def suspended_awards(now: datetime) -> Iterator[Due]:

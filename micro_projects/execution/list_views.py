@@ -34,7 +34,7 @@ def list_projects(place: str) -> str:
 def render_projects(community: Place, cycle: Cycle | None) -> str:
     """Render the projects that match the query string, of one cycle or of all."""
     years = [] if cycle else [str(year) for year in card_queries.list_years(community.id)]
-    wanted = card_queries.ProjectFilter(
+    filters = card_queries.ProjectFilter(
         stage=read_choice("part", STAGES),
         kind=read_choice("kind", KINDS),
         words=clean_line(request.args.get("q", "")[:80]),
@@ -42,7 +42,7 @@ def render_projects(community: Place, cycle: Cycle | None) -> str:
         cycle_id=cycle.id if cycle else 0,
         sort=read_choice("sort", SORTS),
     )
-    rows = card_queries.list_cards(community.id, wanted, now(), clean_line(paging.after()), paging.SIZE + 1)
+    rows = card_queries.list_cards(community.id, filters, now(), clean_line(paging.after()), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row.code)
     markers = [
         Row(number, row.code, row.title, url_for("projects.project", code=row.code))
@@ -53,9 +53,11 @@ def render_projects(community: Place, cycle: Cycle | None) -> str:
         place=community,
         cycle=cycle,
         rows=page.rows,
-        wanted=wanted,
+        wanted=filters,
         map=located(markers, points.of([row.code for row in page.rows])),
-        parts=[(label, build_list_url(part=key), key == wanted.stage) for key, label in list_options(STAGES)],
+        parts=[
+            (label, build_list_url(part=key), key == filters.stage) for key, label in list_options(STAGES)
+        ],
         kind_options=list_options({"": N_("各类"), **KINDS}),
         sort_options=list_options(SORTS),
         year_options=[(int(year), year) for year in years],

@@ -46,78 +46,80 @@ def project_page(code: str, now: datetime) -> dict[str, Any]:
     The number of queries does not depend on the project's history.
     """
     actor, today = get_actor_or_none(), now.astimezone(ZONE).date()
-    whole = page_queries.load_project_page(code, actor.id if actor else 0, brief=True)
-    project, contract = whole.project, whole.contract
-    held = objection_holds.of_subject(project.id)
+    page = page_queries.load_project_page(code, actor.id if actor else 0, brief=True)
+    project, contract = page.project, page.contract
+    holds = objection_holds.of_subject(project.id)
     lines = list(page_queries.milestones(contract.id if contract else None))
     payments = list(page_queries.open_payments(project.id))
-    seen = Seen(
-        whole,
+    button_context = Seen(
+        page,
         lines,
         payments,
         queries.open_variation(project.id) if actor else None,
-        list(held.notices),
+        list(holds.notices),
         actor is not None
         and "contractor" in actor.roles
         and payment_queries.has_claim(project, actor.id, today, now),
-        procurement_queries.of_bidder(actor, whole.procurement) is not None,
-        frozenset(one.notice_id for one in held.objections),
-        _tied(whole, payments, actor.id, now) if actor and actor.roles else frozenset(),
+        procurement_queries.of_bidder(actor, page.procurement) is not None,
+        frozenset(objection.notice_id for objection in holds.objections),
+        _tied(page, payments, actor.id, now) if actor and actor.roles else frozenset(),
     )
     milestones = [line.milestone for line in lines]
-    done = rules.progress([(m.weight, m.state) for m in milestones])
-    waits = [wait_shown(w, now, project.purchase) for w in queries.waits(project.id)]
+    percent_done = rules.progress([(milestone.weight, milestone.state) for milestone in milestones])
+    waits = [wait_shown(task, now, project.purchase) for task in queries.waits(project.id)]
     plan = (
-        milestone_plan.plan(contract, milestones, whole.pause.at if whole.pause else now)
-        if contract
-        else None
+        milestone_plan.plan(contract, milestones, page.pause.at if page.pause else now) if contract else None
     )
     return {
-        "whole": whole,
+        "whole": page,
         "project": project,
         "state": _(STATES[project.state]),
         "tone": TONES[project.state],
-        "done": done,
-        "sentence": _sentence(whole, done),
+        "done": percent_done,
+        "sentence": _sentence(page, percent_done),
         "news": list_news(project),
         "following": actor is not None and follows(actor.id, project.id),
         "plan": plan,
         "rows": milestone_plan.shortened(plan.rows, FEW) if plan else [],
         "photo": next((line for line in reversed(lines) if line.photo), None),
-        "flow": _flow(whole),
-        "paying": len(seen.payments),
-        "held": objection_holds.shown(held.objections),
-        "late": [w for w in waits if w["late"]],
-        "waits": [w for w in waits if not w["late"]],
-        "notices": [(n, _(KINDS[n.kind].name)) for n in reversed(seen.notices)],
-        "findings": [f for told in project_hooks.collect_project_findings.emit(project.id) for f in told],
-        "offers": offers(seen, actor, now),
+        "flow": _flow(page),
+        "paying": len(button_context.payments),
+        "held": objection_holds.shown(holds.objections),
+        "late": [task for task in waits if task["late"]],
+        "waits": [task for task in waits if not task["late"]],
+        "notices": [(notice, _(KINDS[notice.kind].name)) for notice in reversed(button_context.notices)],
+        "findings": [
+            finding for group in project_hooks.collect_project_findings.emit(project.id) for finding in group
+        ],
+        "offers": offers(button_context, actor, now),
         "pages_about": [
-            one for told in project_hooks.collect_project_links.emit(project, actor) for one in told
+            link for group in project_hooks.collect_project_links.emit(project, actor) for link in group
         ],
         "milestone_states": MILESTONE_STATES,
         "faults": settlement_rules.FAULTS,
-        "costing": _costing(whole, now),
+        "costing": _costing(page, now),
     }
 
 
 def _tied(
-    whole: page_queries.ProjectPage, payments: list[PaymentRequest], person_id: int, now: datetime
+    page: page_queries.ProjectPage, payments: list[PaymentRequest], person_id: int, now: datetime
 ) -> frozenset[int]:
     """Return the ids of payments to replaced or repairing companies with which a person has a conflict of interest."""
-    running = whole.contract.id if whole.contract and not whole.contract.ended_at else None
-    replaced = [one.id for one in payments if one.contract_id != running]
-    mending = [one for one in payments if one.mending_id is not None]
-    tied = frozenset(one.id for one in mending if person_id in barred_from(whole.project, one, now))
+    current_contract_id = page.contract.id if page.contract and not page.contract.ended_at else None
+    replaced = [payment.id for payment in payments if payment.contract_id != current_contract_id]
+    repair_payments = [payment for payment in payments if payment.mending_id is not None]
+    tied = frozenset(
+        payment.id for payment in repair_payments if person_id in barred_from(page.project, payment, now)
+    )
     return tied | payment_queries.tied_to(person_id, replaced) if replaced else tied
 
 
-def _costing(whole: page_queries.ProjectPage, now: datetime) -> tuple[int, Money] | None:
+def _costing(page: page_queries.ProjectPage, now: datetime) -> tuple[int, Money] | None:
     """Return (days late, penalty so far) for work in progress, or None if no penalty is accruing."""
-    contract = whole.contract
-    if contract is None or whole.project.state not in ("contracted", "executing"):
+    contract = page.contract
+    if contract is None or page.project.state not in ("contracted", "executing"):
         return None
-    if whole.project.paperwork == "service":  # its delay is known only once the sessions are reported
+    if page.project.paperwork == "service":  # its delay is known only once the sessions are reported
         return None
     days = (now.astimezone(ZONE).date() - contract.ends_on).days
     cost = settlement_rules.penalty(contract.amount, contract.penalty, contract.penalty_most, max(days, 0))
@@ -126,123 +128,123 @@ def _costing(whole: page_queries.ProjectPage, now: datetime) -> tuple[int, Money
     return (days, cost) if cost else None
 
 
-def _sentence(whole: page_queries.ProjectPage, done: int) -> str:
+def _sentence(page: page_queries.ProjectPage, percent_done: int) -> str:
     """Return the project's summary sentence: cost, contractor, progress and completion date."""
-    project, contract = whole.project, whole.contract
-    firm = whole.contractor.name if whole.contractor else ""
+    project, contract = page.project, page.contract
+    contractor_name = page.contractor.name if page.contractor else ""
     state = _(STATES[project.state])
     if project.state == "terminated":
-        words = _ended(whole, whole.signer.name if whole.signer else "")
+        summary = _ended(page, page.signer.name if page.signer else "")
     elif project.purchase:
-        words = _(
+        summary = _(
             "%(method)s，立项金额%(amount)s，已报销%(paid)s，%(state)s。",
             method=_(METHODS[project.purchase]),
             amount=format_spoken_money(project.approved),
-            paid=format_spoken_money(whole.balances["paid"]),
+            paid=format_spoken_money(page.balances["paid"]),
             state=state,
         )
-    elif whole.award is not None and project.state == "procuring":
-        words = _(
+    elif page.award is not None and project.state == "procuring":
+        summary = _(
             "立项金额%(amount)s，已选定%(firm)s，公示期满后签合同。",
             amount=format_spoken_money(project.approved),
-            firm=firm,
+            firm=contractor_name,
         )
     elif contract is None or project.state in ("funded", "procuring"):
-        words = _(
+        summary = _(
             "立项金额%(amount)s，%(state)s。", amount=format_spoken_money(project.approved), state=state
         )
-    elif project.paperwork == "service" and whole.pause is None:
-        words = _(
+    elif project.paperwork == "service" and page.pause is None:
+        summary = _(
             "由%(firm)s提供服务，%(starts)s至%(ends)s，合同金额%(amount)s，%(state)s。",
-            firm=firm,
+            firm=contractor_name,
             starts=day(contract.starts_on),
             ends=day(contract.ends_on),
-            amount=format_spoken_money(whole.contracted_now),
+            amount=format_spoken_money(page.contracted_now),
             state=state,
         )
-    elif whole.pause is not None:
-        words = _(
+    elif page.pause is not None:
+        summary = _(
             "已完成%(done)d%%，现在暂停施工，预计%(day)s恢复。理由：%(reason)s",
-            done=done,
-            day=day(whole.pause.until_on),
-            reason=whole.pause.reason_told,
+            done=percent_done,
+            day=day(page.pause.until_on),
+            reason=page.pause.reason_told,
         )
     elif project.state in rules.REPORTED:
-        words = _(
+        summary = _(
             "合同金额%(amount)s，由%(firm)s承接，已完成%(done)d%%，计划%(day)s前完工。",
-            amount=format_spoken_money(whole.contracted_now),
-            firm=firm,
-            done=done,
+            amount=format_spoken_money(page.contracted_now),
+            firm=contractor_name,
+            done=percent_done,
             day=day(contract.ends_on),
         )
     elif project.in_use_on is None:
-        words = _(
+        summary = _(
             "合同金额%(amount)s，由%(firm)s承接，%(state)s。",
             amount=format_spoken_money(contract.amount),
-            firm=firm,
+            firm=contractor_name,
             state=state,
         )
     else:
-        words = _(
+        summary = _(
             "由%(firm)s完成，%(day)s启用，已拨付%(paid)s，%(state)s。",
-            firm=firm,
+            firm=contractor_name,
             day=day(project.in_use_on),
-            paid=format_spoken_money(whole.balances["paid"]),
+            paid=format_spoken_money(page.balances["paid"]),
             state=state,
         )
-    return str(words)
+    return str(summary)
 
 
-def _ended(whole: page_queries.ProjectPage, firm: str) -> str:
+def _ended(page: page_queries.ProjectPage, contractor_name: str) -> str:
     """Return the summary sentence of a terminated project; advances owed back do not count as spent."""
-    if not (whole.contract and firm):
-        return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=whole.back))
-    owed = _owed_back(whole)
-    spent = whole.contracted_now - owed
+    if not (page.contract and contractor_name):
+        return str(_("没有签合同就终止了，%(amount)s全部退回。", amount=page.back))
+    owed = _owed_back(page)
+    spent = page.contracted_now - owed
     if owed:
         return str(_("已经终止，花了%(sum)s；另有预付款%(owed)s还没有退回。", sum=spent, owed=owed))
     if not spent:
-        return str(_("和%(firm)s签了合同，后来终止了，没有花钱。", firm=firm))
-    return str(_("由%(firm)s做了一部分就终止了，花了%(sum)s。", firm=firm, sum=spent))
+        return str(_("和%(firm)s签了合同，后来终止了，没有花钱。", firm=contractor_name))
+    return str(_("由%(firm)s做了一部分就终止了，花了%(sum)s。", firm=contractor_name, sum=spent))
 
 
-def _owed_back(whole: page_queries.ProjectPage) -> Money:
+def _owed_back(page: page_queries.ProjectPage) -> Money:
     """Return the total of unearned advances that current and former contractors have yet to repay."""
-    ending = whole.termination
-    last = ending.reclaim if ending and ending.reclaimed_at is None else None
-    return whole.owed + (last or ZERO)
+    termination = page.termination
+    last = termination.reclaim if termination and termination.reclaimed_at is None else None
+    return page.owed + (last or ZERO)
 
 
-def _flow(whole: page_queries.ProjectPage) -> dict[str, Any]:
+def _flow(page: page_queries.ProjectPage) -> dict[str, Any]:
     """Return the data for a project's money flow chart: sources, approved, contracted, paid and returned."""
-    balances, contracted, others, added = (
-        whole.balances,
-        whole.contracted_now,
-        whole.contributed,
-        whole.supplements,
+    balances, contracted, contributed, added = (
+        page.balances,
+        page.contracted_now,
+        page.contributed,
+        page.supplements,
     )
-    first = {
+    first_label = {
         (False, False): _("立项金额"),
         (False, True): _("立项金额和变更追加"),
         (True, False): _("立项金额和其他出资"),
         (True, True): _("立项金额、变更追加和其他出资"),
-    }[bool(others), bool(added)]
-    stages = [(first, whole.had, "")]
-    if whole.contract and (whole.contract.ended_at or whole.project.state == "terminated"):
-        done = _("已经做的工作和要退回的预付款") if _owed_back(whole) else _("已经做的工作")
-        stages.append((done, contracted, ""))
-    elif whole.contract and not whole.project.purchase:
+    }[bool(contributed), bool(added)]
+    stages = [(first_label, page.had, "")]
+    if page.contract and (page.contract.ended_at or page.project.state == "terminated"):
+        work_label = _("已经做的工作和要退回的预付款") if _owed_back(page) else _("已经做的工作")
+        stages.append((work_label, contracted, ""))
+    elif page.contract and not page.project.purchase:
         stages.append((_("合同金额"), contracted, _("含变更，已减去决算结余")))
-    if whole.contract:
-        kept = _("质保金%(sum)s另存", sum=balances["retention"]) if balances["retention"] else ""
-        stages.append((_("已拨付"), balances["paid"], kept))
-    where = _("按出资比例退回") if others else _("退回年度资金")
+    if page.contract:
+        retention_note = _("质保金%(sum)s另存", sum=balances["retention"]) if balances["retention"] else ""
+        stages.append((_("已拨付"), balances["paid"], retention_note))
+    return_label = _("按出资比例退回") if contributed else _("退回年度资金")
     return {
         "stages": stages,
-        "sources": [(_("公共资金"), stages[0][1] - others), (_("居民和单位出资"), others)]
-        if others
+        "sources": [(_("公共资金"), stages[0][1] - contributed), (_("居民和单位出资"), contributed)]
+        if contributed
         else None,
-        "returned": (where, whole.back) if whole.back > ZERO else None,
+        "returned": (return_label, page.back) if page.back > ZERO else None,
     }
 
 
@@ -262,7 +264,7 @@ def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
     opened = whole.procurement.opened_at if whole.procurement else None
     accepted = acceptance.confirmed_at if acceptance else None
     settled = whole.settlement.at if whole.settlement else None
-    asked = project.state_since if project.state in ("closed", "closed_with_reservations") else None
+    evaluated_at = project.state_since if project.state in ("closed", "closed_with_reservations") else None
     signed = contract is not None and project.state != "procuring"
     invitation = url_for("projects.procurement", code=project.code) if whole.procurement else ""
     steps = [
@@ -276,7 +278,7 @@ def course(whole: page_queries.ProjectPage) -> list[dict[str, Any]]:
         },
         _step(_("验收、移交"), accepted, project.state in ("acceptance", "rectifying")),
         _step(_("决算"), settled, project.state == "settling"),
-        _step(_("居民评价"), asked, project.state == "evaluating"),
+        _step(_("居民评价"), evaluated_at, project.state == "evaluating"),
     ]
     if project.is_imported:
         steps[0]["title"] = _("从原有台账导入")

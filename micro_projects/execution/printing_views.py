@@ -36,26 +36,26 @@ def acceptance_pdf(code: str) -> Any:
     return documents.send_pdf(lambda: _acceptance(page_queries.load_project_page(code)), f"{code}-acceptance")
 
 
-def _in_force(whole: ProjectPage) -> Contract:
+def _in_force(page: ProjectPage) -> Contract:
     """Return the project's latest contract; raises `Refused` if it has none."""
-    require(whole.contract is not None, NO_SUCH_PART)
-    assert whole.contract is not None
-    return whole.contract
+    require(page.contract is not None, NO_SUCH_PART)
+    assert page.contract is not None
+    return page.contract
 
 
-def _head(whole: ProjectPage) -> list[tuple[Any, Any]]:
+def _head(page: ProjectPage) -> list[tuple[Any, Any]]:
     """Return the printed heading rows: project, location and contractor."""
     return [
-        (_("项目"), f"{whole.project.code} {whole.project.title}"),
-        (_("地点"), whole.project.location),
-        (_("承接单位"), whole.signer.name if whole.signer else ""),
+        (_("项目"), f"{page.project.code} {page.project.title}"),
+        (_("地点"), page.project.location),
+        (_("承接单位"), page.signer.name if page.signer else ""),
     ]
 
 
-def _contract(whole: ProjectPage) -> Document:
+def _contract(page: ProjectPage) -> Document:
     """Build the printable summary of a project's contract."""
-    contract, project = _in_force(whole), whole.project
-    parts = queries.milestones(contract.id)
+    contract, project = _in_force(page), page.project
+    milestones = queries.milestones(contract.id)
     columns = [
         (_("节点"), "text"),
         (_("做到什么"), "text"),
@@ -64,13 +64,23 @@ def _contract(whole: ProjectPage) -> Document:
         (_("付款"), "money"),
         (_("期限"), "text"),
     ]
-    rows = [[m.number, m.title, m.evidence, m.weight, m.amount, day(m.due_on)] for m in parts]
+    rows = [
+        [
+            milestone.number,
+            milestone.title,
+            milestone.evidence,
+            milestone.weight,
+            milestone.amount,
+            day(milestone.due_on),
+        ]
+        for milestone in milestones
+    ]
     pieces = [
         documents.lead(
             _(
                 "“%(title)s”由%(firm)s承接，合同金额%(amount)s，%(start)s开工，%(end)s前完工。",
                 title=project.title,
-                firm=whole.signer.name if whole.signer else "—",
+                firm=page.signer.name if page.signer else "—",
                 amount=contract.amount,
                 start=day(contract.starts_on),
                 end=day(contract.ends_on),
@@ -78,7 +88,7 @@ def _contract(whole: ProjectPage) -> Document:
         ),
         documents.facts(
             [
-                *_head(whole),
+                *_head(page),
                 (_("合同编号"), contract.number),
                 (_("立项金额"), project.approved),
                 (_("合同金额"), contract.amount),
@@ -100,7 +110,7 @@ def _contract(whole: ProjectPage) -> Document:
             _("联系人、电话和账号等个人和账户信息已遮盖。合同由街道签订，原件可到社区服务窗口查阅。")
         ),
     ]
-    return Document(_("合同摘要"), whole.place_name, project.code, contract.at, pieces)
+    return Document(_("合同摘要"), page.place_name, project.code, contract.at, pieces)
 
 
 def _late(contract: Contract) -> str:
@@ -118,8 +128,8 @@ def _late(contract: Contract) -> str:
 
 def _varied(contract: Contract) -> list[Data]:
     """Return the printed table of a contract's effective variations, or an empty list if there are none."""
-    done = queries.effective(contract.id)
-    if not done:
+    variations = queries.effective(contract.id)
+    if not variations:
         return []
     columns = [
         (_("变更"), "text"),
@@ -127,16 +137,19 @@ def _varied(contract: Contract) -> list[Data]:
         (_("工期变化（天）"), "number"),
         (_("理由"), "text"),
     ]
-    rows = [[_("第%(n)d号变更", n=v.number), v.amount, v.days, v.reason_told] for v in done]
+    rows = [
+        [_("第%(n)d号变更", n=variation.number), variation.amount, variation.days, variation.reason_told]
+        for variation in variations
+    ]
     return [documents.table(_("已生效的变更"), columns, rows)]
 
 
-def _acceptance(whole: ProjectPage) -> Document:
+def _acceptance(page: ProjectPage) -> Document:
     """Build the printable blank acceptance checklist for a project."""
-    contract, project = _in_force(whole), whole.project
-    titles = [m.title for m in queries.milestones(contract.id)]
+    contract, project = _in_force(page), page.project
+    titles = [milestone.title for milestone in queries.milestones(contract.id)]
     recipients = {"works": [_("管养单位")], "goods": [_("保管人")], "service": []}[project.paperwork]
-    items = [_(look.text) for look in acceptance_rules.listed(project.kind, titles, by_kind=project.by_kind)]
+    items = [_(item.text) for item in acceptance_rules.listed(project.kind, titles, by_kind=project.by_kind)]
     columns = [
         (_("序号"), "text"),
         (_("查什么"), "text"),
@@ -147,19 +160,19 @@ def _acceptance(whole: ProjectPage) -> Document:
     pieces = [
         documents.lead(_("到现场逐项查看，在“合格”或“不合格”里打勾；有一项不合格，就退回整改。")),
         documents.facts(
-            [*_head(whole), (_("合同编号"), contract.number), (_("计划完工"), day(contract.ends_on))]
+            [*_head(page), (_("合同编号"), contract.number), (_("计划完工"), day(contract.ends_on))]
         ),
         documents.table(
-            "", columns, [[n, text, "□", "□", ""] for n, text in enumerate(items, 1)], by_hand=True
+            "", columns, [[number, text, "□", "□", ""] for number, text in enumerate(items, 1)], by_hand=True
         ),
         documents.blanks(_("其他情况"), 3),
         documents.signatures([_("居民监督员"), _("承接单位"), *recipients, _("街道专员"), _("日期")]),
     ]
-    return Document(_("验收清单"), whole.place_name, project.code, _at(whole, contract), pieces)
+    return Document(_("验收清单"), page.place_name, project.code, _at(page, contract), pieces)
 
 
-def _at(whole: ProjectPage, contract: Contract) -> datetime:
+def _at(page: ProjectPage, contract: Contract) -> datetime:
     """Return the checklist's date: when acceptance was requested, or else when the contract was signed."""
-    if whole.acceptance:
-        return whole.acceptance.requested_at
+    if page.acceptance:
+        return page.acceptance.requested_at
     return midnight(contract.signed_on, ZONE)

@@ -30,12 +30,12 @@ def project(code: str) -> Any:
 @allow("project.read")
 def postings(code: str) -> Any:
     """List a project's ledger postings, oldest first."""
-    whole = page_queries.load_project_page(code)
+    page = page_queries.load_project_page(code)
     return render_template(
         "execution/postings.html",
-        whole=whole,
-        project=whole.project,
-        lines=ledger.all_of(whole.project.id),
+        whole=page,
+        project=page.project,
+        lines=ledger.all_of(page.project.id),
         accounts=ledger_rules.ACCOUNTS,
         acts=ledger_rules.ACT_WORDS,
     )

@@ -27,11 +27,11 @@ def appoint(plan: Plan, typed: str, today: date) -> Plan:
         name = kinds.NAME.read(name.strip(" ,，"), ColumnFormat(""))
     except CellError:
         name = phone = ""
-    fits = [who for who in plan.humans() if who.name == name and phone in ("", who.phone)]
-    if phone and not fits:
-        fits = [Human(name, "", phone)]
-    if len(fits) != 1:
+    matches = [person for person in plan.humans() if person.name == name and phone in ("", person.phone)]
+    if phone and not matches:
+        matches = [Human(name, "", phone)]
+    if len(matches) != 1:
         return replace(plan, faults=[*plan.faults, Remark("", 0, UNKNOWN, {"name": typed[:40]})])
-    office = Office(fits[0], "admin", ROLES["admin"], plan.district, today, None, dated=False)
+    office = Office(matches[0], "admin", ROLES["admin"], plan.district, today, None, dated=False)
     note = Remark("", 0, APPOINTED, {"name": name})
     return replace(plan, offices=[office, *plan.offices], taken_as=[note, *plan.taken_as])

@@ -18,41 +18,46 @@ MOST_GRIDS = 200
 def add_areas(tree: Tree, rows: Rows, district: Key) -> None:
     """Add the listed areas to the tree, then those that people's rows imply."""
     people = [replace(row, cells=_read_path(row.cells, district)) for row in (*rows.staff, *rows.members)]
-    homes = _Homes(tree.codes, [*rows.places, *people])
-    tree.read(map(homes.complete, _number_grids(rows.places)), district)
+    subdistrict_index = _Homes(tree.codes, [*rows.places, *people])
+    tree.read(map(subdistrict_index.complete, _number_grids(rows.places)), district)
     # Where areas are listed, an unknown name beside a person is a misspelling to ask about.
-    closed = {len(key) for key in tree.codes} if rows.places else set()
+    closed_depths = {len(key) for key in tree.codes} if rows.places else set()
     if not any(row.cells.get("subdistrict") for row in rows.places):
-        closed &= {4}  # a list of grids need not mention every community
-    existing = any(len(key) == 3 for key in tree.codes)
-    seen = set()
+        closed_depths &= {4}  # a list of grids need not mention every community
+    has_communities = any(len(key) == 3 for key in tree.codes)
+    seen_paths = set()
     for row in people:
-        if existing and not row.cells.get("explicit"):
+        if has_communities and not row.cells.get("explicit"):
             continue
-        cells = homes.complete(row).cells
+        cells = subdistrict_index.complete(row).cells
         names = [cells.get(level, "") for level in AREAS[1:]]
         path = tuple(names[: [*names, ""].index("")])
-        if path and path not in seen:
-            seen.add(path)
-            tree.add_implied(district, path, closed)
+        if path and path not in seen_paths:
+            seen_paths.add(path)
+            tree.add_implied(district, path, closed_depths)
 
 
 def _read_path(cells: Mapping[str, str], district: Key) -> dict[str, str]:
     """Return the areas beside a person, from their own columns or from the workplace."""
-    own = {level: cells[level] for level in AREAS[1:] if cells.get(level, "") not in ("", *district)}
-    if "grid" in own:
-        own["grid"] = words.list_grids(own["grid"])[0]
-    path = own if "community" in own else words.split_path(cells.get("place", "")) | own
-    return path | {"explicit": own.get("subdistrict", "")}
+    row_areas = {level: cells[level] for level in AREAS[1:] if cells.get(level, "") not in ("", *district)}
+    if "grid" in row_areas:
+        row_areas["grid"] = words.list_grids(row_areas["grid"])[0]
+    path = row_areas if "community" in row_areas else words.split_path(cells.get("place", "")) | row_areas
+    return path | {"explicit": row_areas.get("subdistrict", "")}
 
 
 def _number_grids(rows: Sequence[Line]) -> Iterator[Line]:
     """Yield the rows and, if the file names no grids but counts them, numbered grids."""
-    named = any(row.cells.get("grid") for row in rows)
+    names_grids = any(row.cells.get("grid") for row in rows)
     for row in rows:
         yield row
         count = row.cells.get("grid_count", "").removesuffix("个")  # zh only
-        if not named and row.cells.get("community") and count.isdecimal() and int(count[:4]) <= MOST_GRIDS:
+        if (
+            not names_grids
+            and row.cells.get("community")
+            and count.isdecimal()
+            and int(count[:4]) <= MOST_GRIDS
+        ):
             for number in range(1, int(count[:4]) + 1):
                 yield replace(row, cells={**row.cells, "grid": words.list_grids(str(number))[0], "code": ""})
 

@@ -17,23 +17,23 @@ MOST_BLOCKS = 20
 COUNCIL = re.compile("议事(?!.*(?:工作人员|干部))")  # zh only
 _MEMBERS = re.compile("议事会?(?:成员|员|委员|代表)")  # zh only
 _MIXED = re.compile("(?:工作人员|干部|机构).*议事")  # zh only
-_OF_PEOPLE = Table(tuple(replace(one, required=one.key == "name") for one in COLUMNS.columns))
+_OF_PEOPLE = Table(tuple(replace(column, required=column.key == "name") for column in COLUMNS.columns))
 
 
 def split_blocks(sheet: Sheet) -> Iterator[Sheet]:
     """Yield the tables that stand one below another on a sheet, each with its title and its own row numbers."""
     starts, previous = [0], None
-    for at, row in enumerate(sheet.rows):
+    for index, row in enumerate(sheet.rows):
         if not _is_heading_row(row) or (
-            previous is not None and (at == previous + 1 or row == sheet.rows[previous])
+            previous is not None and (index == previous + 1 or row == sheet.rows[previous])
         ):
             continue
         if previous is not None and len(starts) < MOST_BLOCKS:
-            titled = sum(cell != "" for cell in sheet.rows[at - 1]) == 1
-            starts.append(at - titled)
-        previous = at
-    for n, (start, end) in enumerate(zip(starts, [*starts[1:], len(sheet.rows)], strict=True), 1):
-        name = f"{sheet.name}#{n}" if start else sheet.name
+            titled = sum(cell != "" for cell in sheet.rows[index - 1]) == 1
+            starts.append(index - titled)
+        previous = index
+    for number, (start, end) in enumerate(zip(starts, [*starts[1:], len(sheet.rows)], strict=True), 1):
+        name = f"{sheet.name}#{number}" if start else sheet.name
         yield replace(sheet, name=name, rows=[*[()] * start, *sheet.rows[start:end]])
 
 
@@ -48,31 +48,42 @@ def _is_heading_row(row: Sequence[Value]) -> bool:
 
 def locate_columns(sheet: Sheet, choices: Choices) -> Headings:
     """Return a table's headings, settling the columns whose meaning depends on the others."""
-    at = headings.locate(sheet, COLUMNS, choices)
-    places, samples = dict(at.places), guessing.sample_columns(sheet, at.below)
-    free = {place: name for place, name in at.written.items() if place not in (*places.values(), *at.chosen)}
-    if not places.keys().isdisjoint(("national_id", "role", "seat")):
-        places |= guessing.guess_columns(
-            _OF_PEOPLE, {*COLUMNS.by_key} - ({"name"} - places.keys()), free, samples
+    header = headings.locate(sheet, COLUMNS, choices)
+    positions, samples = dict(header.places), guessing.sample_columns(sheet, header.below)
+    unassigned = {
+        position: name
+        for position, name in header.written.items()
+        if position not in (*positions.values(), *header.chosen)
+    }
+    if not positions.keys().isdisjoint(("national_id", "role", "seat")):
+        positions |= guessing.guess_columns(
+            _OF_PEOPLE, {*COLUMNS.by_key} - ({"name"} - positions.keys()), unassigned, samples
         )[0]
-    if "name" in places:
+    if "name" in positions:
         # Without a better column, these say where a person works and as what.
-        if "role" not in places and "category" in places and places["category"] not in at.chosen:
-            places["role"] = places.pop("category")
+        if "role" not in positions and "category" in positions and positions["category"] not in header.chosen:
+            positions["role"] = positions.pop("category")
         for key in ("area", "employer"):
-            nowhere = places.keys().isdisjoint(("place", "seat", *AREAS[1:]))
-            if key in places and nowhere and not is_about_council(at) and places[key] not in at.chosen:
-                places["place"] = places.pop(key)
+            lacks_area = positions.keys().isdisjoint(("place", "seat", *AREAS[1:]))
+            if (
+                key in positions
+                and lacks_area
+                and not is_about_council(header)
+                and positions[key] not in header.chosen
+            ):
+                positions["place"] = positions.pop(key)
     return replace(
-        at, places=places, guessed=tuple(key for key in places if key in at.guessed or key not in at.places)
+        header,
+        places=positions,
+        guessed=tuple(key for key in positions if key in header.guessed or key not in header.places),
     )
 
 
 def list_titles(at: Headings) -> list[str]:
     """Return the texts above a table's headings, nearest first, and then its sheet's name."""
-    above = at.sheet.rows[at.sheet.top_rows.start : at.first]
+    rows_above = at.sheet.rows[at.sheet.top_rows.start : at.first]
     return [
-        *(kinds.as_text(cell)[:200] for row in reversed(above) for cell in row if cell != ""),
+        *(kinds.as_text(cell)[:200] for row in reversed(rows_above) for cell in row if cell != ""),
         at.sheet.name,
     ]
 

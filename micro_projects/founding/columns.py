@@ -53,12 +53,12 @@ def _build_columns() -> tuple[Column, ...]:
     for line in _HEADINGS.strip().splitlines():
         key, _, headings = line.partition(":")
         names.setdefault(key, []).extend(headings.split())
-    looks: dict[str, Callable[[str], object]] = {
-        key: re.compile(one).fullmatch for key, one in _TYPICAL.items()
+    matchers: dict[str, Callable[[str], object]] = {
+        key: re.compile(pattern).fullmatch for key, pattern in _TYPICAL.items()
     }
-    looks["role"] = lambda title: words.role(title, "subdistrict")
+    matchers["role"] = lambda title: words.role(title, "subdistrict")
     return tuple(
-        Column(key, first, _KINDS.get(key, kinds.TEXT), tuple(others), looks=looks.get(key))
+        Column(key, first, _KINDS.get(key, kinds.TEXT), tuple(others), looks=matchers.get(key))
         for key, (first, *others) in names.items()
     )
 

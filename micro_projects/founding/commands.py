@@ -72,18 +72,20 @@ def found_command(
     if file is None:
         raise click.UsageError("give a FILE, or --template FILE.xlsx for an empty one")
     require_own_key()
-    with file.open("rb") as opened:
-        book = read_workbook(opened.read(LARGEST + 1), file.name)
-    said = told_in(COLUMNS, columns)
-    said = replace(said, meanings={**said.meanings, administrator.KEY: {"": admin}})
+    with file.open("rb") as stream:
+        book = read_workbook(stream.read(LARGEST + 1), file.name)
+    choices = told_in(COLUMNS, columns)
+    choices = replace(choices, meanings={**choices.meanings, administrator.KEY: {"": admin}})
     with explain_refusal(COLUMNS):
-        plan, there = queries.planned(book, now(), district=district, term=term, told=said)
-    _show(plan, there)
-    nobody = not (plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date()))
-    if nobody:
+        plan, existing_count = queries.planned(book, now(), district=district, term=term, told=choices)
+    _show(plan, existing_count)
+    needs_administrator = not (
+        plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date())
+    )
+    if needs_administrator:
         click.echo(format_refusal(Refused(rules.NO_ADMINISTRATOR)), err=True)
         click.echo(f"  --admin NAME[,PHONE]  {_(administrator.QUESTION)}", err=True)
-    if plan.faults or nobody:
+    if plan.faults or needs_administrator:
         click.echo(_("什么也没有建立。改好以后再运行一次。"), err=True)
         sys.exit(2)
     if not yes and not click.confirm(_("这样对吗？")):
@@ -93,28 +95,28 @@ def found_command(
         click.echo(_("已经添加。"))
     else:
         _found(plan)
-    remember_choices(COLUMNS, said, plan.layouts)
+    remember_choices(COLUMNS, choices, plan.layouts)
 
 
-def _show(plan: Plan, there: int) -> None:
+def _show(plan: Plan, existing_count: int) -> None:
     """Print what the plan would create, with its warnings and errors.
 
-    `there` is the number of roles and seats that already exist.
+    `existing_count` is the number of roles and seats that already exist.
     """
     for name, value in telling.made(plan):
         click.echo(f"{name}  {value}")
-    if there:
-        click.echo(_("已经有的任职和席位：%(count)d", count=there))
-    for title, said, wrong in (
+    if existing_count:
+        click.echo(_("已经有的任职和席位：%(count)d", count=existing_count))
+    for title, lines, is_error in (
         (_("一人兼任不相容的角色"), format_warnings(plan.conflicts, now()), False),
         (_("识别结果："), telling.remarks(plan.taken_as), False),
         (_("没有登记："), telling.remarks(plan.left_out), False),
         (_("要改的地方："), telling.faults(plan.faults), True),
     ):
-        if said:
-            click.echo(f"\n{title}", err=wrong)
-            for line in said:
-                click.echo(f"  {line}", err=wrong)
+        if lines:
+            click.echo(f"\n{title}", err=is_error)
+            for line in lines:
+                click.echo(f"  {line}", err=is_error)
     for line in _suggest_flags(plan):
         click.echo(line, err=True)
     click.echo()
@@ -122,14 +124,16 @@ def _show(plan: Plan, there: int) -> None:
 
 def _suggest_flags(plan: Plan) -> list[str]:
     """Return the flags that could settle the plan's faults, or read a sheet that was left out."""
-    settling = {NO_TERM: "--term 2027.1.1-2029.12.31", NO_DISTRICT: "--district NAME"}
-    flags = [settling.get(one.why, "--skip-row 'SHEET!ROWS'" if one.line else "") for one in plan.faults]
+    flag_by_fault = {NO_TERM: "--term 2027.1.1-2029.12.31", NO_DISTRICT: "--district NAME"}
+    flags = [
+        flag_by_fault.get(fault.why, "--skip-row 'SHEET!ROWS'" if fault.line else "") for fault in plan.faults
+    ]
     if plan.faults and plan.unread:
         flags.append(f"--column HEADING=COLUMN  HEADING: {', '.join(plan.unread)}")
     flags += [
-        f"--sheet {quote(f'{one.sheet}=KIND')}  KIND: places, staff, members"
-        for one in plan.layouts
-        if not one.kind
+        f"--sheet {quote(f'{layout.sheet}=KIND')}  KIND: places, staff, members"
+        for layout in plan.layouts
+        if not layout.kind
     ]
     return [
         *suggest_flags(telling.build_questions(plan, {})),
@@ -141,14 +145,17 @@ def _found(plan: Plan) -> None:
     """Set up the district from the plan and print the administrator's one-time activation code."""
     first, rest = plan.begun(now().astimezone(ZONE).date())
     with begin_write() as at:
-        made = actions.found(first, at)
-        drawn = codes.draw([made.administrator])
-        codes.put_in_force(CLOCK_ACTOR, made.district.id, drawn, at)
-        named = {"place": made.district.name, "name": people.names([made.administrator])[made.administrator]}
-    code = base32.grouped(drawn[made.administrator], code_rules.GROUP)
-    click.echo(_("%(place)s已经建立。", **named))
-    click.echo(_("管理员%(name)s的激活码（只显示这一次）：%(code)s", code=code, **named))
-    actions.add_rest(rest, made.administrator)
+        result = actions.found(first, at)
+        activation_codes = codes.draw([result.administrator])
+        codes.put_in_force(CLOCK_ACTOR, result.district.id, activation_codes, at)
+        params = {
+            "place": result.district.name,
+            "name": people.names([result.administrator])[result.administrator],
+        }
+    code = base32.grouped(activation_codes[result.administrator], code_rules.GROUP)
+    click.echo(_("%(place)s已经建立。", **params))
+    click.echo(_("管理员%(name)s的激活码（只显示这一次）：%(code)s", code=code, **params))
+    actions.add_rest(rest, result.administrator)
     settings = current_app.extensions["settings"]
     if settings.signer:
         sign_due(current_app._get_current_object())  # type: ignore[attr-defined]  # the log's first key is made here

@@ -23,33 +23,41 @@ OTHERS = N_("另有%(count)s个社区也还没有")
 
 def items(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return an administrator's outstanding setup tasks; empty for anyone else."""
-    top = min((h.path for h in actor.holdings if h.role == "admin"), key=len, default="")
-    if not top:
+    top_path = min(
+        (holding.path for holding in actor.holdings if holding.role == "admin"), key=len, default=""
+    )
+    if not top_path:
         return []
-    code = top.rstrip("/").rpartition("/")[2]
-    made = []
+    code = top_path.rstrip("/").rpartition("/")[2]
+    tasks = []
     # only district administrators manage the calendar
-    for year in queries.holidays_missing(now) if top == f"{code}/" else ():
-        made.append(DeskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
-    if waiting := activation.officials_without_code(top, now):
-        made.append(DeskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting)}))
-    begun = queries.begun(top)
-    admit = (INVITE, "people.show_invitations") if get_sole_community_code() else (ROLL, "people.import_roll")
-    made += _of(*admit, (one for one in begun if not one.roll))
-    made += _of(CYCLE, "front.community", (one for one in begun if one.roll and not one.cycle))
-    return made
+    for year in queries.holidays_missing(now) if top_path == f"{code}/" else ():
+        tasks.append(DeskItem(HOLIDAYS, "founding.holidays", {}, None, {"year": str(year)}))
+    if waiting_count := activation.officials_without_code(top_path, now):
+        tasks.append(DeskItem(ACCOUNTS, "people.slips", {"place": code}, None, {"count": str(waiting_count)}))
+    communities = queries.begun(top_path)
+    admission_task = (
+        (INVITE, "people.show_invitations") if get_sole_community_code() else (ROLL, "people.import_roll")
+    )
+    tasks += _of(*admission_task, (community for community in communities if not community.roll))
+    tasks += _of(
+        CYCLE,
+        "front.community",
+        (community for community in communities if community.roll and not community.cycle),
+    )
+    return tasks
 
 
-def _of(what: str, endpoint: str, communities: Iterable[Begun]) -> list[DeskItem]:
-    """Return a setup task list item with the text `what` for each of the first five communities, plus one that
+def _of(label: str, endpoint: str, communities: Iterable[Begun]) -> list[DeskItem]:
+    """Return a setup task list item with the text `label` for each of the first five communities, plus one that
     counts the rest.
     """
-    every = list(communities)
-    shown = [
-        DeskItem(what, endpoint, {"place": one.code}, None, {"place": one.name})
-        for one in every[: rules.SHOWN]
+    all_communities = list(communities)
+    tasks = [
+        DeskItem(label, endpoint, {"place": community.code}, None, {"place": community.name})
+        for community in all_communities[: rules.SHOWN]
     ]
-    more = len(every) - rules.SHOWN
-    if more > 0:
-        shown.append(DeskItem(OTHERS, "people.administration", {}, None, {"count": str(more)}))
-    return shown
+    hidden_count = len(all_communities) - rules.SHOWN
+    if hidden_count > 0:
+        tasks.append(DeskItem(OTHERS, "people.administration", {}, None, {"count": str(hidden_count)}))
+    return tasks

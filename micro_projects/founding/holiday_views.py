@@ -54,12 +54,16 @@ def _choosing(
     table: CalendarFile | None = None,
     faults: Sequence[str] = (),
     extra: Sequence[str] = (),
-    asked: ColumnQuestions | None = None,
+    questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
     """Render the holiday import page with any errors, defaulting to the first year that lacks holidays."""
     this_year = now().astimezone(ZONE).year
-    provisional = [one.year for one in places.calendar_years() if one.provisional and one.year >= this_year]
+    provisional = [
+        calendar_year.year
+        for calendar_year in places.calendar_years()
+        if calendar_year.provisional and calendar_year.year >= this_year
+    ]
     year, *_ = [*queries.holidays_missing(now()), *provisional, this_year]
     return render_template(
         "founding/holidays.html",
@@ -68,7 +72,7 @@ def _choosing(
         faults=faults[:MOST_FAULTS],
         count=len(faults),
         extra=list(extra),
-        asked=asked,
+        asked=questions,
         token=token,
     )
 
@@ -77,11 +81,15 @@ def _choosing(
 @allow("places.import_calendar")
 def calendar_sample() -> Response:
     """Send the current calendar, from this year on, as a CSV to edit and upload again."""
-    standing = places.standing_calendar()
-    from_now = [day for on, day in sorted(standing.days.items()) if on.year >= now().astimezone(ZONE).year]
-    answer = Response("\ufeff" + calendar_file.written(from_now), mimetype="text/csv")
-    save_as(answer, "calendar.csv")
-    return answer
+    current_calendar = places.standing_calendar()
+    from_now = [
+        day
+        for day_date, day in sorted(current_calendar.days.items())
+        if day_date.year >= now().astimezone(ZONE).year
+    ]
+    response = Response("\ufeff" + calendar_file.written(from_now), mimetype="text/csv")
+    save_as(response, "calendar.csv")
+    return response
 
 
 @bp.post("/people/holidays")
@@ -94,8 +102,8 @@ def bring_holidays() -> Any:
     try:
         require(form.validate(), FORM_INCOMPLETE)
         days = holiday_notice.read(form.text.data, form.year.data)
-        typed = [("year", str(form.year.data)), ("text", form.text.data)]
-        return _taken_over(days, True, typed, partly=[form.year.data - 1])
+        fields = [("year", str(form.year.data)), ("text", form.text.data)]
+        return _taken_over(days, True, fields, partial_years=[form.year.data - 1])
     except Refused as refused:
         extra = [] if form.errors else format_refusal_lines(refused)
         return _choosing(notice=form, extra=extra), refused.refusal.status
@@ -108,58 +116,62 @@ def bring_calendar() -> Any:
 
     Only the listed days change, unless `whole` says it replaces entire years.
     """
-    form, said, whole = CalendarFile(), read_column_choices(CALENDAR), "whole" in request.form
+    form, choices, whole_years = CalendarFile(), read_column_choices(CALENDAR), "whole" in request.form
     if "token" not in request.form and not form.validate():
         return _choosing(table=form), 422
     data, token = pending_files.read_upload(form.file, _KEPT)
     try:
-        read = tables.read(tables.read_workbook(data), CALENDAR, said)
-        days, faults = calendar_file.read(read.rows)
-        faults = sorted([*read.faults, *faults], key=lambda one: one.line)
-        brought = build_preview(read, CALENDAR, said, faults)
+        table = tables.read(tables.read_workbook(data), CALENDAR, choices)
+        days, faults = calendar_file.read(table.rows)
+        faults = sorted([*table.faults, *faults], key=lambda fault: fault.line)
+        preview = build_preview(table, CALENDAR, choices, faults)
         if faults:
-            return _choosing(faults=format_faults(faults, read.sheet), asked=brought.asked, token=token), 422
-        fields = [("token", token), *([("whole", "1")] if whole else [])]
-        done = _taken_over(days, whole, fields, brought)
+            return _choosing(
+                faults=format_faults(faults, table.sheet), questions=preview.asked, token=token
+            ), 422
+        fields = [("token", token), *([("whole", "1")] if whole_years else [])]
+        response = _taken_over(days, whole_years, fields, preview)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         return _choosing(
-            table=form, asked=build_column_questions(CALENDAR, refused, said), token=token
+            table=form, questions=build_column_questions(CALENDAR, refused, choices), token=token
         ), refused.refusal.status
-    if not isinstance(done, str):
+    if not isinstance(response, str):
         pending_files.drop(token)
-        remember_choices(CALENDAR, said)
-    return done
+        remember_choices(CALENDAR, choices)
+    return response
 
 
 def _taken_over(
     days: Sequence[Day],
-    whole: bool,
+    whole_years: bool,
     fields: Sequence[tuple[str, str]],
-    brought: ImportPreview | None = None,
-    partly: Sequence[int] = (),
+    preview: ImportPreview | None = None,
+    partial_years: Sequence[int] = (),
 ) -> Any:
     """Render a preview of the calendar changes or, once it is confirmed, import them and redirect.
 
     `fields` are the hidden fields that resubmit the same days. If the calendar changed in between, the preview is
     shown again.
     """
-    standing = places.standing_calendar()
-    changes = calendar_file.laid_over(days, standing, whole_years=whole, partly=partly)
+    current_calendar = places.standing_calendar()
+    changes = calendar_file.laid_over(days, current_calendar, whole_years=whole_years, partly=partial_years)
     try:
         with publish() as at:
             actions.bring_holidays(get_actor(), changes.days, at)
-    except Unseen as unseen:
-        left = [] if whole else calendar_file.laid_over(days, standing, whole_years=True).gone
+    except Unseen as unconfirmed:
+        unlisted_days = (
+            [] if whole_years else calendar_file.laid_over(days, current_calendar, whole_years=True).gone
+        )
         return render_template(
             "founding/calendar_check.html",
             changes=changes,
-            left=left,
-            would=previewing.shown(unseen.would),
-            changed=unseen.changed,
+            left=unlisted_days,
+            would=previewing.shown(unconfirmed.would),
+            changed=unconfirmed.changed,
             fields=fields,
             token=dict(fields).get("token", ""),
-            seen=(SEEN, unseen.digest),
-            brought=brought,
+            seen=(SEEN, unconfirmed.digest),
+            brought=preview,
         )
     return redirect(url_for("front.desk"), 303)

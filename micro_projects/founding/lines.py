@@ -29,11 +29,11 @@ _LEVELS = {
 
 def find_sections(at: Headings) -> dict[int, str]:
     """Return, by zero-based row, the lone cells that are subheadings or remarks instead of records."""
-    bands = {top for (top, left), (_, right) in at.sheet.merged if right > left}
-    keys = {place: key for key, place in at.places.items()}
+    merged_rows = {top for (top, left), (_, right) in at.sheet.merged if right > left}
+    keys = {position: key for key, position in at.places.items()}
     sections = {}
     for number in range(at.below, len(at.sheet.rows)):
-        filled = [(place, cell) for place, cell in enumerate(at.sheet.rows[number]) if cell != ""]
+        filled = [(position, cell) for position, cell in enumerate(at.sheet.rows[number]) if cell != ""]
         if len(filled) != 1 or not isinstance(filled[0][1], str):
             continue
         key, text = keys.get(filled[0][0], ""), kinds.as_text(filled[0][1])
@@ -44,7 +44,7 @@ def find_sections(at: Headings) -> dict[int, str]:
             is_record = (
                 key in (*AREAS, "area") and text.isalnum() and (key in (*areas, "area", "grid") or not areas)
             )
-        if text and not text.isdigit() and (number in bands or not is_record):
+        if text and not text.isdigit() and (number in merged_rows or not is_record):
             sections[number] = text
     return sections
 
@@ -78,9 +78,13 @@ class _Context:
         self.term = next(filter(None, map(words.find_term, titles)), "")
         self.place = ""
         # An empty cell repeats the one above only if the table leaves it empty for people who need it.
-        local = [cells for cells in rows if cells.get("name") and self._find_role(cells) in OF_COMMUNITY]
+        community_rows = [
+            cells for cells in rows if cells.get("name") and self._find_role(cells) in OF_COMMUNITY
+        ]
         self.repeats = {
-            key for key in ("subdistrict", "community", "place") if any(not cells.get(key) for cells in local)
+            key
+            for key in ("subdistrict", "community", "place")
+            if any(not cells.get(key) for cells in community_rows)
         }
 
     def enter_section(self, text: str) -> None:
@@ -97,11 +101,15 @@ class _Context:
 
     def pass_row(self, number: int) -> None:
         """Take the areas from a row that is not read: a subtotal or a left-out row may name them for the next."""
-        at, row = self.at, self.at.sheet.rows[number]
-        if row != at.sheet.rows[at.first]:
-            texts = {key: kinds.as_text(row[place]) for key, place in at.places.items() if place < len(row)}
+        header, row = self.at, self.at.sheet.rows[number]
+        if row != header.sheet.rows[header.first]:
+            texts = {
+                key: kinds.as_text(row[position])
+                for key, position in header.places.items()
+                if position < len(row)
+            }
             cells = {
-                key: at.choices.meanings.get(key, {}).get(text, text)
+                key: header.choices.meanings.get(key, {}).get(text, text)
                 for key, text in texts.items()
                 if not is_foot(text)
             }
@@ -175,10 +183,10 @@ class _Context:
         title = cells.get("role", "")
         if role in ("admin", "district") or title.startswith(("区", "县")):  # zh only
             return {}
-        of_street = role == "officer" or title.startswith(("街道", "镇"))  # zh only
+        is_subdistrict_role = role == "officer" or title.startswith(("街道", "镇"))  # zh only
         return {
             key: self.above.get(key, "")
-            for key in (AREAS[1:2] if of_street else AREAS[1:3])
+            for key in (AREAS[1:2] if is_subdistrict_role else AREAS[1:3])
             if cells.get(key, "") in _DITTO and (cells.get(key) or key in self.repeats or key not in cells)
         }
 
@@ -206,8 +214,8 @@ def _read_areas(cells: Mapping[str, str]) -> dict[str, str]:
             areas[key] = text
     if (name := cells.get("area")) and not cells.get("name"):
         label = cells.get("category", "").removesuffix("级")  # zh only
-        named = (key for key, pattern in _LEVELS.items() if re.fullmatch(pattern, label))
-        level = next(named, None) or next(reversed(words.split_path(name)), "community")
+        matching_levels = (key for key, pattern in _LEVELS.items() if re.fullmatch(pattern, label))
+        level = next(matching_levels, None) or next(reversed(words.split_path(name)), "community")
         if level in AREAS[2:] and cells.get("parent"):
             areas[AREAS[AREAS.index(level) - 1]] = cells["parent"]
         areas.setdefault(level, name)

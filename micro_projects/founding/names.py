@@ -20,15 +20,15 @@ def code(level: str, name: str, above: str, taken: Container[str]) -> str:
     """Return a pinyin-based area code not in `taken`, such as LJ, WJ-LY or WJ-LY-G1 by level."""
     if level == "grid":
         number = re.search(r"\d+", usual(level, name))
-        first = f"{above}-G{int(number[0])}" if number else f"{above}-G{_letters(name)}"
+        base_code = f"{above}-G{int(number[0])}" if number else f"{above}-G{_letters(name)}"
     else:
-        first = _letters(bare(level, name))
-        first = f"{above}-{first}" if level == "community" else first
-    n, free = 1, first
-    while free in taken:
-        n += 1
-        free = f"{first}-{n}" if level == "grid" else f"{first}{n}"
-    return free
+        base_code = _letters(bare(level, name))
+        base_code = f"{above}-{base_code}" if level == "community" else base_code
+    suffix, candidate = 1, base_code
+    while candidate in taken:
+        suffix += 1
+        candidate = f"{base_code}-{suffix}" if level == "grid" else f"{base_code}{suffix}"
+    return candidate
 
 
 def _syllables(name: str) -> list[str]:
@@ -40,16 +40,16 @@ def _syllables(name: str) -> list[str]:
 
 def _letters(name: str) -> str:
     """Return the name's upper-case pinyin initials, at least two letters long."""
-    syllables = [re.sub("[^A-Z0-9]", "", s.upper()) for s in _syllables(name)]
-    syllables = [s for s in syllables if s] or ["XX"]
-    letters = "".join(s[0] for s in syllables) if len(syllables) > 1 else syllables[0][:2]
+    syllables = [re.sub("[^A-Z0-9]", "", syllable.upper()) for syllable in _syllables(name)]
+    syllables = [syllable for syllable in syllables if syllable] or ["XX"]
+    letters = "".join(syllable[0] for syllable in syllables) if len(syllables) > 1 else syllables[0][:2]
     return letters if re.match("[A-Z]{2}", letters) else f"XX{letters}"
 
 
 def english(level: str, name: str) -> str:
     """Return an area's English name, such as "Linjiang District" or "Grid 1"."""
-    own = bare(level, name)
-    number = re.search(r"\d+", own) or re.search(r"\d+", usual(level, own))
+    bare_name = bare(level, name)
+    number = re.search(r"\d+", bare_name) or re.search(r"\d+", usual(level, bare_name))
     if level == "grid" and number:
         return _ENGLISH[level] % normalize_width(number[0])
-    return _ENGLISH[level] % "".join(_syllables(own)).capitalize()
+    return _ENGLISH[level] % "".join(_syllables(bare_name)).capitalize()

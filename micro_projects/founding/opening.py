@@ -47,9 +47,9 @@ def typed(code: str, address: str) -> None:
 
     Raises `Refused` if it is wrong; wrong attempts are rate-limited by client `address`.
     """
-    plain = base32.normalize_code(code)
-    require(base32.is_valid_code(plain, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
-    if not hmac.compare_digest(_hash(plain), _kept()):
+    normalized = base32.normalize_code(code)
+    require(base32.is_valid_code(normalized, rules.LENGTH), rules.MISTYPED, length=rules.LENGTH)
+    if not hmac.compare_digest(_hash(normalized), _kept()):
         key = people.vault().index("founding", address)
         with begin_attempt() as at:
             minutes = _wait(key, at)
@@ -61,8 +61,8 @@ def typed(code: str, address: str) -> None:
 
 def is_open() -> bool:
     """Return whether this browser session has entered the current setup code."""
-    kept = _kept()
-    return bool(kept) and hmac.compare_digest(str(session.get(_OPENED, "")), kept)
+    stored_hash = _kept()
+    return bool(stored_hash) and hmac.compare_digest(str(session.get(_OPENED, "")), stored_hash)
 
 
 def close() -> None:

@@ -149,8 +149,8 @@ class Plan:
 
     def humans(self) -> Collection[Human]:
         """Return the distinct people who get a role or seat."""
-        every = [one.who for one in self.offices] + [one.who for one in self.members]
-        return {who.same: who for who in every}.values()
+        persons = [office.who for office in self.offices] + [member.who for member in self.members]
+        return {person.same: person for person in persons}.values()
 
     def of_level(self, level: str) -> list[NewPlace]:
         """Return the new areas of one level."""
@@ -162,25 +162,25 @@ class Plan:
         Above `at_once` items, the first holds only the district and its administrator; otherwise the remainder is
         empty.
         """
-        none: dict[str, Any] = {"places": (), "offices": (), "members": ()}
-        first = next(iter(self.administrators(today)), None)
-        if first is None or len(self.places) + len(self.offices) + len(self.members) <= at_once:
-            return self, replace(self, **none)
-        top = [one for one in self.places if one.key == self.district]
-        below = [one for one in self.places if one.key != self.district]
-        others = [one for one in self.offices if one is not first]
-        return replace(self, **none | {"places": top, "offices": [first]}), replace(
+        empty_parts: dict[str, Any] = {"places": (), "offices": (), "members": ()}
+        admin_office = next(iter(self.administrators(today)), None)
+        if admin_office is None or len(self.places) + len(self.offices) + len(self.members) <= at_once:
+            return self, replace(self, **empty_parts)
+        top = [place for place in self.places if place.key == self.district]
+        below = [place for place in self.places if place.key != self.district]
+        others = [office for office in self.offices if office is not admin_office]
+        return replace(self, **empty_parts | {"places": top, "offices": [admin_office]}), replace(
             self, places=below, offices=others
         )
 
     def in_turns(self) -> Iterator[Plan]:
         """Yield the plan as small plans, areas first and seats last, so that other writers can run in between."""
         parts = ("places", "contacts", "offices", "members")
-        none: dict[str, Any] = dict.fromkeys(parts, ())
+        empty_parts: dict[str, Any] = dict.fromkeys(parts, ())
         for part in parts:
-            every = getattr(self, part)
-            for start in range(0, len(every), TURN):
-                yield replace(self, **none | {part: every[start : start + TURN]})
+            items = getattr(self, part)
+            for start in range(0, len(items), TURN):
+                yield replace(self, **empty_parts | {part: items[start : start + TURN]})
 
     def administrators(self, today: date) -> list[Office]:
         """Return the plan's district-level administrator roles that are in effect today."""

@@ -45,9 +45,9 @@ def holidays_missing(now: datetime) -> list[int]:
     calendar.
     """
     today = now.astimezone(ZONE).date()
-    firm = {year.year for year in places.calendar_years() if not year.provisional}
-    wanted = (year for year in (today.year, today.year + 1) if rules.is_announced(year, today))
-    return [year for year in wanted if year not in firm]
+    final_years = {year.year for year in places.calendar_years() if not year.provisional}
+    announced = (year for year in (today.year, today.year + 1) if rules.is_announced(year, today))
+    return [year for year in announced if year not in final_years]
 
 
 def seats(place_ids: Collection[int]) -> dict[tuple[int, int], CouncilSeat]:
@@ -68,39 +68,42 @@ def why_not_seated(seat: CouncilSeat, member: Member) -> Refusal | None:
     return seat_rules.SEAT_TAKEN if seat_queries.sits(seat.id, member.from_on, member.until_on) else None
 
 
-def _assign_free_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
+def _assign_free_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
     """Return the plan with each unnumbered member of an existing council on the first seat free for their term."""
-    there = seats({where[one.community].id for one in plan.members if one.community in where})
-    taken = {(one.community, one.number) for one in plan.members if one.numbered}
+    existing_seats = seats(
+        {places_by_key[member.community].id for member in plan.members if member.community in places_by_key}
+    )
+    taken = {(member.community, member.number) for member in plan.members if member.numbered}
     members = []
-    for one in plan.members:
-        number = one.number
-        if not one.numbered and one.community in where:
+    for member in plan.members:
+        number = member.number
+        if not member.numbered and member.community in places_by_key:
             number = 1
-            while (one.community, number) in taken or (
-                (seat := there.get((where[one.community].id, number))) and why_not_seated(seat, one)
+            while (member.community, number) in taken or (
+                (seat := existing_seats.get((places_by_key[member.community].id, number)))
+                and why_not_seated(seat, member)
             ):
                 number += 1
-            taken.add((one.community, number))
-        members.append(replace(one, number=number))
+            taken.add((member.community, number))
+        members.append(replace(member, number=number))
     return replace(plan, members=members)
 
 
-def _with_seats(plan: Plan, where: Mapping[Key, Place]) -> Plan:
+def _with_seats(plan: Plan, places_by_key: Mapping[Key, Place]) -> Plan:
     """Return the plan with faults for unavailable seats and notes for seats that keep their existing name."""
-    members = [one for one in plan.members if one.community in where]
-    there = seats({where[one.community].id for one in members})
-    faults, kept = [], []
-    for one in members:
-        seat = there.get((where[one.community].id, one.number))
+    members = [member for member in plan.members if member.community in places_by_key]
+    existing_seats = seats({places_by_key[member.community].id for member in members})
+    faults, notes = [], []
+    for member in members:
+        seat = existing_seats.get((places_by_key[member.community].id, member.number))
         if seat is None:
             continue
-        facts = {"place": one.community[-1], "number": one.number, "name": one.who.name}
-        if refusal := why_not_seated(seat, one):
+        facts = {"place": member.community[-1], "number": member.number, "name": member.who.name}
+        if refusal := why_not_seated(seat, member):
             faults.append(Remark("", 0, reading.NOT_FREE, facts | {"why": refusal.why, "next": refusal.next}))
-        elif one.name not in (seat.name, reading.EVERYBODY):
-            kept.append(Remark("", 0, reading.SEAT_STAYS, facts | {"seat": seat.name, "other": one.name}))
-    return replace(plan, faults=[*plan.faults, *faults], left_out=[*kept, *plan.left_out])
+        elif member.name not in (seat.name, reading.EVERYBODY):
+            notes.append(Remark("", 0, reading.SEAT_STAYS, facts | {"seat": seat.name, "other": member.name}))
+    return replace(plan, faults=[*plan.faults, *faults], left_out=[*notes, *plan.left_out])
 
 
 class Begun(NamedTuple):
@@ -114,9 +117,9 @@ class Begun(NamedTuple):
 
 def begun(path: str) -> list[Begun]:
     """Return each community in or below an area, with whether it has a roll and a cycle."""
-    listed = select(RollEntry.id).where(RollEntry.place_id == Place.id, RollEntry.removed_at.is_(None))
-    planned_ = select(SubjectRow.id).where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
-    query = select(Place.code, Place.name, listed.exists(), planned_.exists()).where(
+    roll_query = select(RollEntry.id).where(RollEntry.place_id == Place.id, RollEntry.removed_at.is_(None))
+    cycle_query = select(SubjectRow.id).where(SubjectRow.place_id == Place.id, SubjectRow.kind == Cycle.KIND)
+    query = select(Place.code, Place.name, roll_query.exists(), cycle_query.exists()).where(
         Place.level == "community", Place.path.startswith(path, autoescape=True)
     )
     return [Begun(*row) for row in db.session.execute(query.order_by(Place.code))]
@@ -129,85 +132,112 @@ def without_what_is_there(plan: Plan, today: date) -> tuple[Plan, int]:
     A row never changes an existing term, nor renews an ended one without a start date. Such rows are dropped with a
     note.
     """
-    every = list(plan.humans())
-    known = {who.same: one for who, one in zip(every, identity.match_people(every), strict=True) if one}
-    if not known:
+    listed_people = list(plan.humans())
+    person_ids = {
+        person.same: person_id
+        for person, person_id in zip(listed_people, identity.match_people(listed_people), strict=True)
+        if person_id
+    }
+    if not person_ids:
         return plan, 0
     ids = {key: place.id for key, place in places.by_names().items()}
     terms: defaultdict[tuple[int, str, int], list[RoleHolding]] = defaultdict(list)
-    for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(known.values()))):
+    for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(person_ids.values()))):
         terms[row.person_id, row.role, row.place_id].append(row)
-    named: list[Remark] = []
+    notes: list[Remark] = []
 
-    def is_new(one: Office | Member, role: str, place: Key) -> bool:
+    def is_new_term(appointment: Office | Member, role: str, place: Key) -> bool:
         """Return whether a setup workbook's row is a new term for this person, role and area, adding a note if it
         conflicts with an existing one.
         """
-        held = terms[known.get(one.who.same, 0), role, ids.get(place, 0)]
-        if not held:
+        holdings = terms[person_ids.get(appointment.who.same, 0), role, ids.get(place, 0)]
+        if not holdings:
             return True
-        facts = {"name": one.who.name, "place": place[-1], "role": ROLES[role]}
-        until = max(term.until_on or date.max for term in held)
-        ends = one.until_on or date.max
-        during = [term for term in held if term.from_on < ends and one.from_on < (term.until_on or date.max)]
-        if during:
-            last = max(term.until_on or date.max for term in during)
+        facts = {"name": appointment.who.name, "place": place[-1], "role": ROLES[role]}
+        until = max(term.until_on or date.max for term in holdings)
+        ends = appointment.until_on or date.max
+        overlapping = [
+            term
+            for term in holdings
+            if term.from_on < ends and appointment.from_on < (term.until_on or date.max)
+        ]
+        if overlapping:
+            last = max(term.until_on or date.max for term in overlapping)
             if last < ends:
                 days = {"last_on": (last - timedelta(days=1)).isoformat(), "from_on": last.isoformat()}
-                named.append(Remark("", 0, reading.LONGER, facts | days))
-            elif last > ends or min(term.from_on for term in during) > max(one.from_on, today):
-                named.append(Remark("", 0, reading.SOONER, facts))
+                notes.append(Remark("", 0, reading.LONGER, facts | days))
+            elif last > ends or min(term.from_on for term in overlapping) > max(appointment.from_on, today):
+                notes.append(Remark("", 0, reading.SOONER, facts))
             return False
         # Setup starts an administrator's term early, so a row with a later date may be the term that was
         # ended.
-        newest = max(held, key=lambda term: term.from_on)
-        begun_early = role == "admin" and (until <= today < one.from_on or is_dismissed_founder(newest))
-        if one.dated and not begun_early and all(term.from_on != one.from_on for term in held):
+        newest = max(holdings, key=lambda term: term.from_on)
+        begun_early = role == "admin" and (
+            until <= today < appointment.from_on or is_dismissed_founder(newest)
+        )
+        if (
+            appointment.dated
+            and not begun_early
+            and all(term.from_on != appointment.from_on for term in holdings)
+        ):
             return True
-        named.append(Remark("", 0, reading.ENDED, facts))
+        notes.append(Remark("", 0, reading.ENDED, facts))
         return False
 
-    offices = [o for o in plan.offices if is_new(o, o.role, o.place)]
-    members = [m for m in plan.members if is_new(m, "council_member", m.community)]
-    left = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(named)
-    plan = replace(plan, offices=offices, members=members, left_out=[*named, *plan.left_out])
-    return _with_other_names(plan, known), left
+    offices = [office for office in plan.offices if is_new_term(office, office.role, office.place)]
+    members = [member for member in plan.members if is_new_term(member, "council_member", member.community)]
+    duplicate_count = len(plan.offices) + len(plan.members) - len(offices) - len(members) - len(notes)
+    plan = replace(plan, offices=offices, members=members, left_out=[*notes, *plan.left_out])
+    return _with_other_names(plan, person_ids), duplicate_count
 
 
-def _with_other_names(plan: Plan, known: Mapping[tuple[str, ...], int]) -> Plan:
+def _with_other_names(plan: Plan, person_ids: Mapping[tuple[str, ...], int]) -> Plan:
     """Return the plan with a fault for each national id registered under a different name, or a warning if the
     names are similar. A misplaced id would give a role to a stranger.
     """
-    numbered = {who: known[who.same] for who in plan.humans() if who.national_id and who.same in known}
+    numbered = {
+        person: person_ids[person.same]
+        for person in plan.humans()
+        if person.national_id and person.same in person_ids
+    }
     names = people.secrets(list(numbered.values()), "name")
-    faults, doubts = [], []
-    for who, person_id in numbered.items():
-        name = names.get(person_id, who.name)
-        if not may_be_one_name(who.name, name):
-            faults.append(Remark("", 0, reading.STRANGER, {"name": who.name}))
-        elif bare(name) != bare(who.name):
-            doubts.append(Remark("", 0, reading.OTHER_NAME, {"name": who.name}))
-    return replace(plan, faults=[*plan.faults, *faults], taken_as=[*doubts, *plan.taken_as])
+    faults, warnings = [], []
+    for person, person_id in numbered.items():
+        name = names.get(person_id, person.name)
+        if not may_be_one_name(person.name, name):
+            faults.append(Remark("", 0, reading.STRANGER, {"name": person.name}))
+        elif bare(name) != bare(person.name):
+            warnings.append(Remark("", 0, reading.OTHER_NAME, {"name": person.name}))
+    return replace(plan, faults=[*plan.faults, *faults], taken_as=[*warnings, *plan.taken_as])
 
 
-def _find_role_conflicts(plan: Plan, there: Mapping[Key, Place]) -> list[Conflict]:
+def _find_role_conflicts(plan: Plan, places_by_key: Mapping[Key, Place]) -> list[Conflict]:
     """Return the conflicts of the plan's roles with each other and with roles that its people already hold."""
 
-    def assign(who: Human, role: str, place: Key, from_on: date, until_on: date | None) -> Assignment:
+    def build_assignment(
+        person: Human, role: str, place: Key, from_on: date, until_on: date | None
+    ) -> Assignment:
         """Build the `Assignment` used to check one role for conflicts."""
         path = "".join(f"{name}/" for name in place)  # by name: new places have no stored path yet
-        return Assignment(who.same, who.name, role, path, place[-1], from_on, until_on)
+        return Assignment(person.same, person.name, role, path, place[-1], from_on, until_on)
 
-    new = {assign(one.who, one.role, one.place, one.from_on, one.until_on): None for one in plan.offices}
-    every = list(plan.humans())
-    known = {one: who for who, one in zip(every, identity.match_people(every), strict=True) if one}
-    keys = {place.id: key for key, place in there.items()}
-    held = [
-        assign(known[row.person_id], row.role, keys[row.place_id], row.from_on, row.until_on)
-        for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(known)))
+    new = {
+        build_assignment(office.who, office.role, office.place, office.from_on, office.until_on): None
+        for office in plan.offices
+    }
+    listed_people = list(plan.humans())
+    people_by_id = {
+        person_id: person
+        for person, person_id in zip(listed_people, identity.match_people(listed_people), strict=True)
+        if person_id
+    }
+    keys = {place.id: key for key, place in places_by_key.items()}
+    existing = [
+        build_assignment(people_by_id[row.person_id], row.role, keys[row.place_id], row.from_on, row.until_on)
+        for row in db.session.scalars(select(RoleHolding).where(RoleHolding.person_id.in_(people_by_id)))
         if row.place_id in keys
     ]
-    return [one for one in find_conflicts([*held, *new]) if one.second in new]
+    return [conflict for conflict in find_conflicts([*existing, *new]) if conflict.second in new]
 
 
 def planned(
@@ -221,18 +251,19 @@ def planned(
     """Return the plan of what a workbook would add to the database, and how many of its roles and seats already
     exist.
     """
-    there = places.by_names()
-    known = {key: place.code for key, place in there.items()}
+    places_by_key = places.by_names()
+    codes_by_key = {key: place.code for key, place in places_by_key.items()}
     today = now.astimezone(ZONE).date()
-    plan = reading.read(sheets.rows(book, told), known, today, district=district, term=term)
+    plan = reading.read(sheets.rows(book, told), codes_by_key, today, district=district, term=term)
     appointed = Choices.of(told).meanings.get(administrator.KEY, {}).get("")
-    if appointed and not there and not plan.faults:
+    if appointed and not places_by_key and not plan.faults:
         plan = administrator.appoint(plan, appointed, today)
-    other = [
-        one
-        for one in plan.contacts
-        if one.address not in ("", there[one.key].address) or one.phone not in ("", there[one.key].phone)
+    changed_contacts = [
+        contact
+        for contact in plan.contacts
+        if contact.address not in ("", places_by_key[contact.key].address)
+        or contact.phone not in ("", places_by_key[contact.key].phone)
     ]
-    plan, held = without_what_is_there(replace(plan, contacts=other), today)
-    plan = replace(plan, conflicts=_find_role_conflicts(plan, there))
-    return _with_seats(_assign_free_seats(plan, there), there), held
+    plan, existing_count = without_what_is_there(replace(plan, contacts=changed_contacts), today)
+    plan = replace(plan, conflicts=_find_role_conflicts(plan, places_by_key))
+    return _with_seats(_assign_free_seats(plan, places_by_key), places_by_key), existing_count

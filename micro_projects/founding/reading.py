@@ -76,8 +76,8 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
 
     `known` maps existing areas to their codes; `term` is the default for rows without one.
     """
-    top = next((key for key in known if len(key) == 1), None) or _district(rows, district)
-    if top is None:
+    district_key = next((key for key in known if len(key) == 1), None) or _district(rows, district)
+    if district_key is None:
         return Plan(
             (),
             faults=(Remark("", 0, NO_DISTRICT),),
@@ -86,25 +86,34 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
             layouts=rows.layouts,
         )
     tree = Tree(known)
-    tree.add(top)
-    add_areas(tree, rows, top)
-    reader = _Reader(tree, top, today, term.strip(), founding=not known)
+    tree.add(district_key)
+    add_areas(tree, rows, district_key)
+    reader = _Reader(tree, district_key, today, term.strip(), founding=not known)
     reader.numbers = _numbers([*rows.staff, *rows.members])
     for row in sorted(rows.staff, key=lambda row: "seated" in row.cells):
         reader.office(row)
     for row in sorted(rows.members, key=lambda row: not words.seat_number(row.cells.get("seat", ""))):
         reader.member(row)
-    order = {line.sheet: n for n, line in enumerate((*rows.places, *rows.staff, *rows.members))}
+    order = {line.sheet: index for index, line in enumerate((*rows.places, *rows.staff, *rows.members))}
     faults = [*rows.faults, *tree.faults, *reader.faults]
-    guesses = [one for one in rows.left_out if one.why in _READINGS]
+    guesses = [remark for remark in rows.left_out if remark.why in _READINGS]
     return Plan(
-        top,
+        district_key,
         tree.new,
         reader.offices,
         reader.members,
-        [*guesses, *_other_districts(rows, top[0], tree.codes[top]), *_januaries(rows), *reader.understood()],
-        [*reader.left_out(rows), *(one for one in rows.left_out if one.why not in _READINGS), *tree.odd],
-        sorted(faults, key=lambda one: (order.get(one.sheet, 0), one.line)),
+        [
+            *guesses,
+            *_other_districts(rows, district_key[0], tree.codes[district_key]),
+            *_januaries(rows),
+            *reader.understood(),
+        ],
+        [
+            *reader.left_out(rows),
+            *(remark for remark in rows.left_out if remark.why not in _READINGS),
+            *tree.odd,
+        ],
+        sorted(faults, key=lambda remark: (order.get(remark.sheet, 0), remark.line)),
         rows.lists,
         rows.unread,
         tree.contacts,
@@ -112,27 +121,29 @@ def read(rows: Rows, known: Mapping[Key, str], today: date, *, district: str = "
     )
 
 
-def _district(rows: Rows, given: str) -> Key | None:
-    """Return the district's key from `given`, else the district column, a staff workplace or the sheet title; or
+def _district(rows: Rows, entered_name: str) -> Key | None:
+    """Return the district's key from `entered_name`, else the district column, a staff workplace or the sheet title; or
     None.
     """
-    if given.strip():
-        return (given.strip(),)
-    named = [row.cells.get("district", "") for row in (*rows.places, *rows.staff, *rows.members)]
-    named += [row.cells.get("place", "") for row in rows.staff]
-    fits = (name for name in named if re.fullmatch(r"\w{1,12}(?<!社)区|\w{1,12}[县市]", name))  # zh only
+    if entered_name.strip():
+        return (entered_name.strip(),)
+    candidates = [row.cells.get("district", "") for row in (*rows.places, *rows.staff, *rows.members)]
+    candidates += [row.cells.get("place", "") for row in rows.staff]
+    matches = (
+        name for name in candidates if re.fullmatch(r"\w{1,12}(?<!社)区|\w{1,12}[县市]", name)
+    )  # zh only
     offices = (row.cells.get(key, "") for row in (*rows.staff, *rows.places) for key in ("place", "parent"))
     within = (words.split_path(office).get("district") for office in offices)
-    name = next(fits, rows.title) or next(filter(None, within), "")
+    name = next(matches, rows.title) or next(filter(None, within), "")
     return (name,) if name else None
 
 
 def _other_districts(rows: Rows, name: str, code: str) -> list[Remark]:
     """Return a warning for each other district named in the file, whose areas would permanently join this one."""
-    named = dict.fromkeys(row.cells.get("district", "") for row in rows.places)
+    district_names = dict.fromkeys(row.cells.get("district", "") for row in rows.places)
     return [
         Remark("", 0, AS_DISTRICT, {"other": other[:40], "district": name})
-        for other in named
+        for other in district_names
         if other.upper() not in ("", code) and bare("district", name) not in other
     ]
 
@@ -149,11 +160,11 @@ def _januaries(rows: Rows) -> list[Remark]:
 
 def _numbers(people: Sequence[Line]) -> dict[tuple[str, str], str]:
     """Return (name, phone) -> national id for people who have exactly one id across the rows."""
-    said: dict[tuple[str, str], set[str]] = {}
+    ids_by_person: dict[tuple[str, str], set[str]] = {}
     for cells in (row.cells for row in people):
         if cells.get("national_id") and cells.get("phone"):
-            said.setdefault((cells.get("name", ""), cells["phone"]), set()).add(cells["national_id"])
-    return {who: numbers.pop() for who, numbers in said.items() if len(numbers) == 1}
+            ids_by_person.setdefault((cells.get("name", ""), cells["phone"]), set()).add(cells["national_id"])
+    return {person: numbers.pop() for person, numbers in ids_by_person.items() if len(numbers) == 1}
 
 
 class _Reader:
@@ -179,12 +190,12 @@ class _Reader:
         self._beside = Line("", 0, {"term": term})
         """A pseudo-row holding the default term entered alongside the file."""
 
-    def _fault(self, row: Line, why: str, **facts: object) -> None:
+    def _fault(self, row: Line, message: str, **facts: object) -> None:
         """Record a fault for a row. A fault in the default term is recorded only once."""
         if row is not self._beside:
-            self.faults.append(Remark(row.sheet, row.line, why, facts))
-        elif (once := Remark("", 0, BESIDE[why], facts)) not in self.faults:
-            self.faults.append(once)
+            self.faults.append(Remark(row.sheet, row.line, message, facts))
+        elif (remark := Remark("", 0, BESIDE[message], facts)) not in self.faults:
+            self.faults.append(remark)
 
     def _human(self, row: Line) -> Human:
         """Return the person in a row, recording a fault if they have no id or phone, or the id appears under
@@ -196,9 +207,9 @@ class _Reader:
             self._fault(row, _NO_NAME)
         if not number and not phone:
             self._fault(row, _WHO)
-        before, at = self._names.setdefault(number or f"{name} {phone}", (name, row.line))
-        if before != name:
-            self._fault(row, _TWO_NAMES, other=at)
+        first_name, first_line = self._names.setdefault(number or f"{name} {phone}", (name, row.line))
+        if first_name != name:
+            self._fault(row, _TWO_NAMES, other=first_line)
         return Human(name, number, phone)
 
     def _ask(self, row: Line, key: str, options: Sequence[str], why: str, **facts: object) -> None:
@@ -207,17 +218,17 @@ class _Reader:
 
     def _place(self, row: Line, key: str, under: Key = ()) -> Key | None:
         """Return the area below `under` that the column `key` names, or record a fault and return None."""
-        typed = row.cells.get(key, "")
-        found = self.tree.find(typed, under) if typed else Remark("", 0, _NOWHERE)
-        if not isinstance(found, Remark):
-            return found
+        text = row.cells.get(key, "")
+        match = self.tree.find(text, under) if text else Remark("", 0, _NOWHERE)
+        if not isinstance(match, Remark):
+            return match
         if (key, under) not in self._options:
             depths = {"subdistrict": (1, 2), "community": (3,), "grid": (4,)}.get(key, (1, 2, 3))
             self._options[key, under] = self.tree.list_names(under, depths)
-        if len(self.tree.codes) == 1 and key == "community" and typed:
-            self._ask(row, "subdistrict", (), NO_ABOVE, place=typed[:40])
+        if len(self.tree.codes) == 1 and key == "community" and text:
+            self._ask(row, "subdistrict", (), NO_ABOVE, place=text[:40])
         else:
-            self._ask(row, key, self._options[key, under], found.why, **found.facts)
+            self._ask(row, key, self._options[key, under], match.why, **match.facts)
         return None
 
     def _workplace(self, row: Line, *, local: bool) -> Key | None:
@@ -259,46 +270,51 @@ class _Reader:
 
     def office(self, row: Line) -> None:
         """Add the staff role described by a row, or record its faults."""
-        who, title = self._human(row), row.cells.get("role", "")
+        person, title = self._human(row), row.cells.get("role", "")
         place = self._workplace(row, local=words.role(title, "") in OF_COMMUNITY)
         if place and len(place) == 3 and row.cells.get("grid") and "网格" in title:  # zh only
             place = self._place(row, "grid", place)
         role = words.role(title, _level(place or self.top))
         if role is None:
-            known = [ROLES[key] for key in ROLES if key not in ("supervisor", "contractor")]
+            role_names = [ROLES[key] for key in ROLES if key not in ("supervisor", "contractor")]
             self._ask(
-                row, "role", known, _ROLE if title else _NO_ROLE, role=title[:40], known="、".join(known)
+                row,
+                "role",
+                role_names,
+                _ROLE if title else _NO_ROLE,
+                role=title[:40],
+                known="、".join(role_names),
             )
         elif role in _ELSEWHERE:
             self._fault(row, _ELSEWHERE[role], role=title[:40])
-        says = self._says_term(row)
-        term = self._term(says) or (self._usual(place) if "seated" in row.cells else None)
+        term_row = self._says_term(row)
+        term = self._term(term_row) or (self._usual(place) if "seated" in row.cells else None)
         if term is None:
             self._fault(row, NO_TERM)
         if place is None or role is None or term is None:
             return
-        dated = not words.is_open(_first(says))
+        dated = not words.is_open(_first(term_row))
         if self.founding and role == "admin" and place == self.top and term.from_on > self.today:
-            self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": who.name}))
+            self._from_today.append(Remark(row.sheet, row.line, FROM_TODAY, {"name": person.name}))
             term, dated = term._replace(from_on=self.today), False
-        if "seated" in row.cells and (who.same, role, place) in self._seen:
+        if "seated" in row.cells and (person.same, role, place) in self._seen:
             return
-        at = self._seen.setdefault((who.same, role, place), row.line)
-        if at != row.line:
-            self._fault(row, _HELD_TWICE, other=at)
-        self.offices.append(Office(who, role, title, place, *term, dated))
+        first_line = self._seen.setdefault((person.same, role, place), row.line)
+        if first_line != row.line:
+            self._fault(row, _HELD_TWICE, other=first_line)
+        self.offices.append(Office(person, role, title, place, *term, dated))
 
     def member(self, row: Line) -> None:
         """Add the council member and seat described by a row, or record its faults."""
-        who, cells = self._human(row), row.cells
+        person, cells = self._human(row), row.cells
         place = self._workplace(row, local=True)
         number = words.seat_number(cells.get("seat", ""))
         numbered = number is not None
         if not numbered and re.fullmatch(r"第.*席|[-\d.]*\d", cells.get("seat", "")):  # zh only
             self._ask(row, "seat", (), _NUMBER, seat=cells["seat"][:40])
-        says = self._says_term(row)
-        written = self._term(says)
-        term = written or self._usual(place)
+        term_row = self._says_term(row)
+        stated_term = self._term(term_row)
+        term = stated_term or self._usual(place)
         if term is None:
             self._fault(row, NO_TERM)
         if place is None or term is None:
@@ -306,16 +322,18 @@ class _Reader:
         if len(place) != 3:
             return self._fault(row, _NOT_COMMUNITY, place=place[-1])
         number = number or self._take_seat(place)
-        for what, why in (((place, number), _TAKEN), ((place, who.same), _SEATED_TWICE)):
-            at = self._seen.setdefault(what, row.line)
-            if at != row.line:
-                self._fault(row, why, place=place[-1], number=number, other=at)
+        for key, message in (((place, number), _TAKEN), ((place, person.same), _SEATED_TWICE)):
+            first_line = self._seen.setdefault(key, row.line)
+            if first_line != row.line:
+                self._fault(row, message, place=place[-1], number=number, other=first_line)
         name = cells.get("speaks_for") or words.seat_name(cells.get("seat", ""))
         grid = self._grid(row, place, name)
         kind = "grid" if grid else words.seat_kind(name)
-        named = grid[-1] if grid else name or EVERYBODY
-        dated = not words.is_open(_first(says)) if written else self._is_written(term)
-        self.members.append(Member(who, place, number, kind, named, grid, "elected", *term, dated, numbered))
+        seat_name = grid[-1] if grid else name or EVERYBODY
+        dated = not words.is_open(_first(term_row)) if stated_term else self._is_written(term)
+        self.members.append(
+            Member(person, place, number, kind, seat_name, grid, "elected", *term, dated, numbered)
+        )
 
     def _take_seat(self, community: Key) -> int:
         """Return the lowest seat number that no row has taken in the community."""
@@ -327,21 +345,23 @@ class _Reader:
 
     def _is_written(self, term: words.Term) -> bool:
         """Return whether some staff row of the setup workbook explicitly gives this term of office."""
-        return any(o.dated and (o.from_on, o.until_on) == term for o in self.offices)
+        return any(office.dated and (office.from_on, office.until_on) == term for office in self.offices)
 
     def _grid(self, row: Line, community: Key, name: str) -> Key | None:
         """Return the key of the grid that a seat represents, from the grid column or the seat's name, or None."""
         if row.cells.get("grid", ""):
             return self._place(row, "grid", community)
-        found = self.tree.find(name, community) if name else None
-        return found if isinstance(found, tuple) and len(found) == 4 else None
+        match = self.tree.find(name, community) if name else None
+        return match if isinstance(match, tuple) and len(match) == 4 else None
 
     def _usual(self, place: Key | None) -> words.Term | None:
         """Return the most common staff term in the community (or the whole file) as the default for council
         members, or None.
         """
-        own = [o for o in self.offices if o.place == place] or self.offices
-        terms = Counter((o.from_on, o.until_on) for o in own if o.role != "admin")
+        local_offices = [office for office in self.offices if office.place == place] or self.offices
+        terms = Counter(
+            (office.from_on, office.until_on) for office in local_offices if office.role != "admin"
+        )
         if not terms:
             return None
         self._assumed = words.Term(*terms.most_common(1)[0][0])
@@ -349,26 +369,36 @@ class _Reader:
 
     def understood(self) -> list[Remark]:
         """Return preview notes on how titles, terms and seats were interpreted."""
-        titles = Counter((o.title, o.role) for o in self.offices if o.title != ROLES[o.role])
-        said = [
+        titles = Counter(
+            (office.title, office.role) for office in self.offices if office.title != ROLES[office.role]
+        )
+        notes = [
             Remark("", 0, AS_ROLE, {"title": title, "role": ROLES[role], "count": count})
             for (title, role), count in titles.items()
         ]
         if self._assumed is not None:
-            said.append(Remark("", 0, AS_TERM, _days(self._assumed)))
+            notes.append(Remark("", 0, AS_TERM, _days(self._assumed)))
         if not all(member.numbered for member in self.members):
-            said.append(Remark("", 0, AS_NUMBERED))
+            notes.append(Remark("", 0, AS_NUMBERED))
         if any(member.name == EVERYBODY for member in self.members):
-            said.append(Remark("", 0, AS_SEATS))
-        every: list[Office | Member] = [*self.offices, *self.members]
-        if over := {one.who.same for one in every if (one.until_on or date.max) <= self.today}:
-            said.append(Remark("", 0, OVER, {"count": len(over)}))
-        later = [(one.from_on, one.who.same) for one in every if one.from_on > self.today]
-        if later:
-            first = min(from_on for from_on, _ in later).isoformat()
-            count = len({who for _, who in later})
-            said.append(Remark("", 0, NOT_YET, {"count": count, "from_on": first}))
-        return [*said, *self._from_today]
+            notes.append(Remark("", 0, AS_SEATS))
+        appointments: list[Office | Member] = [*self.offices, *self.members]
+        if expired := {
+            appointment.who.same
+            for appointment in appointments
+            if (appointment.until_on or date.max) <= self.today
+        }:
+            notes.append(Remark("", 0, OVER, {"count": len(expired)}))
+        upcoming = [
+            (appointment.from_on, appointment.who.same)
+            for appointment in appointments
+            if appointment.from_on > self.today
+        ]
+        if upcoming:
+            first = min(from_on for from_on, _ in upcoming).isoformat()
+            count = len({person for _, person in upcoming})
+            notes.append(Remark("", 0, NOT_YET, {"count": count, "from_on": first}))
+        return [*notes, *self._from_today]
 
     def left_out(self, rows: Rows) -> list[Remark]:
         """Return notes for filled columns that are not imported: standing member, employer and grid worker."""
@@ -378,8 +408,8 @@ class _Reader:
             (rows.places, "warden", WARDEN),
         )
         return [
-            Remark("", 0, why)
-            for lines, column, why in columns
+            Remark("", 0, message)
+            for lines, column, message in columns
             if any(row.cells.get(column) for row in lines)
         ]
 

@@ -129,41 +129,50 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
     Raises `Refused` if there are none.
     """
     located = max(
-        (_locate(sheets, told) for sheets in book.ways()), key=lambda way: sum(len(at.places) for at in way)
+        (_locate(sheets, told) for sheets in book.ways()),
+        key=lambda headers: sum(len(header.places) for header in headers),
     )
-    layouts = [replace(headings.describe(at), kind=_choose_kind(at)) for at in located]
-    found: dict[str, list[Line]] = {name: [] for name in LISTS}
+    layouts = [replace(headings.describe(header), kind=_choose_kind(header)) for header in located]
+    lines_by_kind: dict[str, list[Line]] = {name: [] for name in LISTS}
     left_out: list[Remark] = []
     faults: list[Remark] = []
     lists: list[Listed] = []
     unread: list[str] = []
-    for at, layout in zip(located, layouts, strict=True):
+    for header, layout in zip(located, layouts, strict=True):
         sheet, kind = layout.sheet, layout.kind
         if not kind:
             left_out.append(Remark("", 0, NOT_READ, {"sheet": sheet}))
             unread += [column.label for column in layout.columns if not column.key]
             continue
-        sections = lines.find_sections(at)
+        sections = lines.find_sections(header)
         with headings.offer_layouts(layouts):
-            table = _read_table(replace(at, layouts=(layout,)), sections)
+            table = _read_table(replace(header, layouts=(layout,)), sections)
         if table is None:
             continue
         lists.append(Listed(sheet, kind, table))
         unread += table.unread
-        if kind == "places" and "姓名" in map(normalize_heading, at.written.values()):  # zh only
+        if kind == "places" and "姓名" in map(normalize_heading, header.written.values()):  # zh only
             table = replace(table, rows=[replace(row, cells={**row.cells, "name": ""}) for row in table.rows])
             left_out.append(Remark(sheet, 0, OF_PEOPLE))
-        elif kind != "places" and at.places.keys().isdisjoint(("name", "area")):
+        elif kind != "places" and header.places.keys().isdisjoint(("name", "area")):
             faults.append(Remark(sheet, 0, NO_NAMES))
             continue
-        for name, line in lines.read_lines(at, table, kind, sections):
-            found[name].append(line)
+        for name, line in lines.read_lines(header, table, kind, sections):
+            lines_by_kind[name].append(line)
         left_out += [Remark(sheet, 0, note.why, note.facts) for note in table.notes]
-        faults += [Remark(sheet, one.line, one.why, one.facts, one.key, one.value) for one in table.faults]
+        faults += [
+            Remark(sheet, fault.line, fault.why, fault.facts, fault.key, fault.value)
+            for fault in table.faults
+        ]
     empty = any(layout.kind for layout in layouts)
-    require(any(found.values()) or faults, NOT_FILLED if empty else NO_LIST, headings=unread, layouts=layouts)
+    require(
+        any(lines_by_kind.values()) or faults,
+        NOT_FILLED if empty else NO_LIST,
+        headings=unread,
+        layouts=layouts,
+    )
     return Rows(
-        **found,
+        **lines_by_kind,
         left_out=left_out,
         faults=faults,
         title=_find_district(located),
@@ -173,7 +182,7 @@ def rows(book: Workbook, told: Mapping[str, str] | None = None) -> Rows:
     )
 
 
-def _locate(sheets: Sequence[Sheet], told: Mapping[str, str] | None) -> list[Headings]:
+def _locate(sheets: Sequence[Sheet], user_choices: Mapping[str, str] | None) -> list[Headings]:
     """Return the headings of each table in the workbook, except the template's instructions."""
     tables = [
         block
@@ -182,24 +191,26 @@ def _locate(sheets: Sequence[Sheet], told: Mapping[str, str] | None) -> list[Hea
         for block in blocks.split_blocks(sheet)
     ]
     names = [table.name for table in tables]
-    require(Choices.of(told).sheets.keys() <= set(names), headings.NO_SHEET, sheets="、".join(names))
-    choices = Choices.of(told).recall(tables)
+    require(Choices.of(user_choices).sheets.keys() <= set(names), headings.NO_SHEET, sheets="、".join(names))
+    choices = Choices.of(user_choices).recall(tables)
     return [blocks.locate_columns(table, choices) for table in tables]
 
 
-def _choose_kind(at: Headings) -> str:
+def _choose_kind(header: Headings) -> str:
     """Return what the user said a table lists, or else what its columns suggest."""
-    chosen = at.choices.sheets.get(at.sheet.name, "" if READ in at.choices.sheets.values() else READ)
+    chosen = header.choices.sheets.get(
+        header.sheet.name, "" if READ in header.choices.sheets.values() else READ
+    )
     chosen = next((key for key, (name, _) in LISTS.items() if name == chosen), chosen)
-    return chosen if chosen in ("", *LISTS) else blocks.classify(at)
+    return chosen if chosen in ("", *LISTS) else blocks.classify(header)
 
 
-def _read_table(at: Headings, sections: Mapping[int, str]) -> Read | None:
+def _read_table(header: Headings, sections: Mapping[int, str]) -> Read | None:
     """Parse a table's rows apart from its subheadings; None if it has none."""
-    headings.require_no_doubts(at, COLUMNS)
-    records = [() if number in sections else row for number, row in enumerate(at.sheet.rows)]
+    headings.require_no_doubts(header, COLUMNS)
+    records = [() if number in sections else row for number, row in enumerate(header.sheet.rows)]
     try:
-        table = read_below(replace(at, sheet=replace(at.sheet, rows=records)), COLUMNS)
+        table = read_below(replace(header, sheet=replace(header.sheet, rows=records)), COLUMNS)
     except Refused as refused:
         if refused.refusal is NO_ROWS:
             return None
@@ -214,8 +225,8 @@ def _read_table(at: Headings, sections: Mapping[int, str]) -> Read | None:
 
 def _find_district(located: Sequence[Headings]) -> str:
     """Return the district named in a title, a cell above a table, a sheet's name or a cover sheet; else ""."""
-    titles = [title for at in located for title in blocks.list_titles(at)]
-    covers = (at.sheet for at in located if not blocks.classify(at))
+    titles = [title for header in located for title in blocks.list_titles(header)]
+    covers = (header.sheet for header in located if not blocks.classify(header))
     titles += [str(cell) for sheet in covers for row in sheet.rows[:10] for cell in row]
     names = (words.find_areas(title).get("district", "") for title in titles)
     return next((name for name in names if name and name not in COLUMNS.names), "")

@@ -27,17 +27,17 @@ def remark(one: Remark) -> str:
     facts: dict[str, Any] = {
         name: _(value) if isinstance(value, str) and value else value for name, value in one.facts.items()
     }
-    why = _(one.why)
-    why = why % facts if facts else why
-    return locate_message(why, [one.line], one.sheet)
+    message = _(one.why)
+    message = message % facts if facts else message
+    return locate_message(message, [one.line], one.sheet)
 
 
 def remarks(many: Iterable[Remark]) -> list[str]:
     """Return the remarks as translated text, one line for all the rows of a sheet that have the same remark."""
     rows: dict[tuple[str, str], list[int]] = {}
-    for one in many:
-        rows.setdefault((one.sheet, remark(replace(one, sheet="", line=0))), []).append(one.line)
-    return [locate_message(why, lines, sheet) for (sheet, why), lines in rows.items()]
+    for item in many:
+        rows.setdefault((item.sheet, remark(replace(item, sheet="", line=0))), []).append(item.line)
+    return [locate_message(message, lines, sheet) for (sheet, message), lines in rows.items()]
 
 
 def build_questions(
@@ -45,27 +45,30 @@ def build_questions(
 ) -> ColumnQuestions | None:
     """Return what the user can change about a workbook, including who is administrator if it names nobody."""
     plan = found if isinstance(found, Plan) else Plan(())
-    wrong = [Fault(one.line, one.why, one.facts, one.key, one.value, one.options) for one in plan.faults]
-    asked = build_column_questions(COLUMNS, found, told, wrong)
-    if asked is None:
+    cell_faults = [
+        Fault(fault.line, fault.why, fault.facts, fault.key, fault.value, fault.options)
+        for fault in plan.faults
+    ]
+    questions = build_column_questions(COLUMNS, found, told, cell_faults)
+    if questions is None:
         return None
-    values = list(asked.values)
-    answer = asked.choices.meanings.get(administrator.KEY, {}).get("", "")
+    values = list(questions.values)
+    answer = questions.choices.meanings.get(administrator.KEY, {}).get("", "")
     if needs_administrator or answer:
-        names = list(dict.fromkeys(one.who.name for one in plan.offices))[:MOST]
+        names = list(dict.fromkeys(office.who.name for office in plan.offices))[:MOST]
         values.insert(0, ValueQuestion(administrator.KEY, "", "", names, answer, _(administrator.QUESTION)))
     kinds = [("places", _("辖区")), ("staff", _("工作人员")), ("members", _("议事会成员"))]
-    return replace(asked, values=values, kinds=kinds, blocked=asked.blocked or needs_administrator)
+    return replace(questions, values=values, kinds=kinds, blocked=questions.blocked or needs_administrator)
 
 
 def faults(many: Sequence[Remark]) -> list[str]:
     """Return a setup workbook's errors as translated text, merging those for a missing term of office into one."""
-    without = [one for one in many if one.why == NO_TERM]
-    if len(without) < 2:
+    missing_terms = [fault for fault in many if fault.why == NO_TERM]
+    if len(missing_terms) < 2:
         return remarks(many)
     return [
-        str(_("有%(count)d行没有写任期。都一样的话不用改表格，另外填写一次就行。", count=len(without))),
-        *remarks(one for one in many if one.why != NO_TERM),
+        str(_("有%(count)d行没有写任期。都一样的话不用改表格，另外填写一次就行。", count=len(missing_terms))),
+        *remarks(fault for fault in many if fault.why != NO_TERM),
     ]
 
 
@@ -76,19 +79,22 @@ def made(plan: Plan) -> list[tuple[str, str]]:
         (_("社区"), plan.of_level("community")),
         (_("网格"), plan.of_level("grid")),
     ]
-    said = [(_("区"), _named(plan.of_level("district")))]
-    said += [(name, f"{len(places)}{_('：')}{_named(places)}") for name, places in rows[:2] if places]
-    said += [(name, str(len(places))) for name, places in rows[2:] if places]
+    summary = [(_("区"), _named(plan.of_level("district")))]
+    summary += [(name, f"{len(places)}{_('：')}{_named(places)}") for name, places in rows[:2] if places]
+    summary += [(name, str(len(places))) for name, places in rows[2:] if places]
     if plan.contacts:
-        told = (f"{one.name}{_('：')}{f'{one.address} {one.phone}'.strip()}" for one in plan.contacts)
-        said.append((_("地址、电话改为"), "、".join(told)))
+        contact_lines = (
+            f"{contact.name}{_('：')}{f'{contact.address} {contact.phone}'.strip()}"
+            for contact in plan.contacts
+        )
+        summary.append((_("地址、电话改为"), "、".join(contact_lines)))
     if plan.offices:
-        said.append((_("任职"), f"{len(plan.offices)}{_('：')}{_offices(plan)}"))
+        summary.append((_("任职"), f"{len(plan.offices)}{_('：')}{_offices(plan)}"))
     if plan.members:
-        said.append((_("议事会席位"), str(len(plan.members))))
+        summary.append((_("议事会席位"), str(len(plan.members))))
     if people := len(plan.humans()):
-        said.append((_("人员"), str(people)))
-    return [(name, value) for name, value in said if value]
+        summary.append((_("人员"), str(people)))
+    return [(name, value) for name, value in summary if value]
 
 
 def _named(places: list[NewPlace]) -> str:
@@ -98,5 +104,5 @@ def _named(places: list[NewPlace]) -> str:
 
 def _offices(plan: Plan) -> str:
     """Return the number of planned holders of each role as one string."""
-    counted = {role: sum(one.role == role for one in plan.offices) for role in ROLES}
-    return "、".join(f"{_(ROLES[role])} {count}" for role, count in counted.items() if count)
+    counts = {role: sum(office.role == role for office in plan.offices) for role in ROLES}
+    return "、".join(f"{_(ROLES[role])} {count}" for role, count in counts.items() if count)

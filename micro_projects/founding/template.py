@@ -66,14 +66,14 @@ def _sheet(book: Workbook, name: str) -> None:
     title, table = LISTS[name]
     sheet = book.create_sheet(title)
     sheet.freeze_panes = "A2"
-    for at, key in enumerate(_COLUMNS[name], 1):
-        head = sheet.cell(1, at, table.by_key[key].heading)
+    for column, key in enumerate(_COLUMNS[name], 1):
+        head = sheet.cell(1, column, table.by_key[key].heading)
         head.font, head.fill = Font(bold=True), PatternFill("solid", fgColor="DDE6F0")
         head.alignment = Alignment(horizontal="center")
-        letter = get_column_letter(at)
+        letter = get_column_letter(column)
         sheet.column_dimensions[letter].width = 26 if key in ("national_id", "term", "address") else 18
         for row in range(2, ROWS):
-            sheet.cell(row, at).number_format = "@"
+            sheet.cell(row, column).number_format = "@"
         if key == "role":
             choices = DataValidation(type="list", formula1=f'"{",".join(_TITLES)}"', showErrorMessage=False)
             choices.add(f"{letter}2:{letter}{ROWS}")

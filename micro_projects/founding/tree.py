@@ -35,18 +35,20 @@ def _reached(community: NewPlace, grids: Sequence[Line]) -> NewPlace:
     A phone beside a grid worker is ignored because it may be personal.
     """
 
-    def agreed(column: str) -> str:
+    def get_common_value(column: str) -> str:
         """Return the column's value if all grid rows that fill it agree, otherwise an empty string."""
-        said = {row.cells[column] for row in grids if row.cells.get(column)}
-        return said.pop() if len(said) == 1 else ""
+        values = {row.cells[column] for row in grids if row.cells.get(column)}
+        return values.pop() if len(values) == 1 else ""
 
-    phone = "" if any(row.cells.get("warden") for row in grids) else agreed("phone")
-    return replace(community, address=community.address or agreed("address"), phone=community.phone or phone)
+    phone = "" if any(row.cells.get("warden") for row in grids) else get_common_value("phone")
+    return replace(
+        community, address=community.address or get_common_value("address"), phone=community.phone or phone
+    )
 
 
-def _is_code(typed: str, depth: int) -> bool:
-    """Return whether `typed` is a valid code for an area at this depth (1 is the district)."""
-    return bool(re.fullmatch("[A-Z]{2,8}" + "-[A-Z0-9]{1,8}" * _CODES[depth - 1].count("-"), typed.upper()))
+def _is_code(text: str, depth: int) -> bool:
+    """Return whether `text` is a valid code for an area at this depth (1 is the district)."""
+    return bool(re.fullmatch("[A-Z]{2,8}" + "-[A-Z0-9]{1,8}" * _CODES[depth - 1].count("-"), text.upper()))
 
 
 def _usual(key: Key) -> Key:
@@ -81,22 +83,22 @@ class Tree:
     def add(self, key: Key, code: str = "", address: str = "", phone: str = "") -> None:
         """Add an area and any missing ancestors, generating codes as needed. Existing areas are unchanged."""
         for depth in range(1, len(key) + 1):
-            one = key[:depth]
-            if one in self.codes:
+            prefix = key[:depth]
+            if prefix in self.codes:
                 continue
-            level, above = LEVELS[depth - 1], self.codes.get(one[:-1], "")
-            last = depth == len(key)
-            chosen = code if last and code else names.code(level, one[-1], above, self._taken)
-            self.codes[one] = chosen
-            self._taken.setdefault(chosen, one)
-            self._usual.setdefault(_usual(one), one)
-            more = (address, phone) if last else ("", "")
-            self.new.append(NewPlace(one, chosen, names.english(level, one[-1]), *more))
+            level, parent_code = LEVELS[depth - 1], self.codes.get(prefix[:-1], "")
+            is_leaf = depth == len(key)
+            area_code = code if is_leaf and code else names.code(level, prefix[-1], parent_code, self._taken)
+            self.codes[prefix] = area_code
+            self._taken.setdefault(area_code, prefix)
+            self._usual.setdefault(_usual(prefix), prefix)
+            contact_details = (address, phone) if is_leaf else ("", "")
+            self.new.append(NewPlace(prefix, area_code, names.english(level, prefix[-1]), *contact_details))
 
     def read(self, lines: Iterable[Line], district: Key) -> None:
         """Add the areas in these rows under `district`."""
         grids: dict[Key, list[Line]] = {}
-        there = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
+        existing = {key: NewPlace(key, code, "") for key, code in self.codes.items() if len(key) == 3}
         for row in lines:
             cells = row.cells
             street, community = cells.get("subdistrict", ""), cells.get("community", "")
@@ -112,15 +114,15 @@ class Tree:
             self.add(key, code, cells.get("address", ""), cells.get("phone", ""))
             if len(key) == 4:
                 grids.setdefault(key[:3], []).append(row)
-            elif key in there:
-                there[key] = replace(
-                    there[key], address=cells.get("address", ""), phone=cells.get("phone", "")
+            elif key in existing:
+                existing[key] = replace(
+                    existing[key], address=cells.get("address", ""), phone=cells.get("phone", "")
                 )
-        self.new = [_reached(one, grids[one.key]) if one.key in grids else one for one in self.new]
-        every = Counter[Key](key[:3] for key in self.codes if len(key) == 4)
+        self.new = [_reached(place, grids[place.key]) if place.key in grids else place for place in self.new]
+        grid_counts = Counter[Key](key[:3] for key in self.codes if len(key) == 4)
         # A community's contact details are inferred only if the file lists all its grids.
-        whole = {key: rows for key, rows in grids.items() if len(rows) == every[key]}
-        self.contacts = [_reached(one, whole.get(key, ())) for key, one in there.items()]
+        fully_listed = {key: rows for key, rows in grids.items() if len(rows) == grid_counts[key]}
+        self.contacts = [_reached(place, fully_listed.get(key, ())) for key, place in existing.items()]
 
     def add_implied(self, district: Key, path: Sequence[str], closed: Container[int]) -> None:
         """Add the areas on a path named beside a person, except at the `closed` depths."""
@@ -141,10 +143,10 @@ class Tree:
         areas.
         """
         for name in below:
-            fits = [one for one in self._there.found(name, key) if one[:-1] == key]
+            matches = [candidate for candidate in self._there.found(name, key) if candidate[:-1] == key]
             key = (*key, name)
             if key not in self.codes:
-                key = fits[0] if len(fits) == 1 else self._usual.get(_usual(key), key)
+                key = matches[0] if len(matches) == 1 else self._usual.get(_usual(key), key)
         return key
 
     def _code(self, row: Line, depth: int) -> str:
@@ -166,14 +168,14 @@ class Tree:
         community in two subdistricts.
         """
 
-        def fault(why: str, **facts: object) -> bool:
+        def record_fault(message: str, **facts: object) -> bool:
             """Record a fault for this row and return True."""
-            self.faults.append(Remark(row.sheet, row.line, why, facts))
+            self.faults.append(Remark(row.sheet, row.line, message, facts))
             return True
 
         bad = next((part for part in key if not _NAME.fullmatch(part)), None)
         if bad is not None:
-            return fault(TOO_LONG, place=bad[:40])
+            return record_fault(TOO_LONG, place=bad[:40])
         if (row.cells.get("grid") and not community) or (community and not street):
             missing = "subdistrict" if community else "community"
             self.faults.append(
@@ -181,11 +183,11 @@ class Tree:
             )
             return True
         if (row.sheet, key) in self._at and len(key) > 2 and "name" not in row.cells:
-            return fault(TWICE, place=key[-1], other=self._at[row.sheet, key])
+            return record_fault(TWICE, place=key[-1], other=self._at[row.sheet, key])
         if community:
             for other, line in self._homes.get(key[2], {}).items():
                 if other != key[:3] and not {other, key[:3]} <= self._sure:
-                    return fault(TWO_HOMES, place=community, other=line, above=other[1])
+                    return record_fault(TWO_HOMES, place=community, other=line, above=other[1])
         return False
 
     def find(self, typed: str, under: Key = ()) -> Key | Remark:
@@ -194,18 +196,18 @@ class Tree:
         """
         if self._named != len(self.codes):
             self._names, self._named = Names(self.codes), len(self.codes)
-        fits = self._names.found(typed, under)
-        if not fits and len(under) == 3:
-            fits = self._names.found(shorten_grid(typed, under[2]), under)
-        if not fits and (office := _OFFICE.search(typed) or re.search(r"[\s/>\-—·]", typed)):
+        matches = self._names.found(typed, under)
+        if not matches and len(under) == 3:
+            matches = self._names.found(shorten_grid(typed, under[2]), under)
+        if not matches and (office := _OFFICE.search(typed) or re.search(r"[\s/>\-—·]", typed)):
             path = words.split_path(typed)  # an office is named after its area: 云岭区民政局
             if office.re is _OFFICE or len(path) > 1:
-                fits = self._names.found("".join(path.values()), under)
+                matches = self._names.found("".join(path.values()), under)
             if not path and typed.startswith(("区", "县")):  # zh only
-                fits = [next(iter(self.codes))[:1]]
-        if len(fits) == 1:
-            return fits[0]
-        if not fits:
+                matches = [next(iter(self.codes))[:1]]
+        if len(matches) == 1:
+            return matches[0]
+        if not matches:
             return Remark("", 0, NO_PLACE, {"place": typed[:40]})
-        example = "".join(fits[0][-2:])
-        return Remark("", 0, SEVERAL, {"place": typed[:40], "count": len(fits), "example": example})
+        example = "".join(matches[0][-2:])
+        return Remark("", 0, SEVERAL, {"place": typed[:40], "count": len(matches), "example": example})

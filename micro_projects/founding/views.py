@@ -79,9 +79,9 @@ def open_start() -> Any:
 @allow("founding.found")
 def template() -> Response:
     """Send the blank setup workbook."""
-    answer = Response(form_to_fill.template(), mimetype=_XLSX)
-    save_as(answer, form_to_fill.NAME)
-    return answer
+    response = Response(form_to_fill.template(), mimetype=_XLSX)
+    save_as(response, form_to_fill.NAME)
+    return response
 
 
 @bp.post("/start/check")
@@ -101,8 +101,8 @@ def check_typed() -> Any:
     if not form.validate():
         return _choose(Bring(None), form), 422
     grids = [line.strip() for line in (form.grids.data or "").splitlines() if line.strip()]
-    above = [form[name].data for name in ("district", "subdistrict", "community")]
-    data = form_to_fill.typed(above, grids, form.name.data, form.phone.data)
+    area_names = [form[name].data for name in ("district", "subdistrict", "community")]
+    data = form_to_fill.typed(area_names, grids, form.name.data, form.phone.data)
     return _previewed(Bring(None), data, form)
 
 
@@ -114,8 +114,8 @@ def found() -> Any:
     form = Found()
     data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
     options = {"district": form.district.data or "", "term": form.term.data or ""}
-    said = read_column_choices(COLUMNS)
-    plan, _there = queries.planned(read_workbook(data), now(), told=said, **options)
+    choices = read_column_choices(COLUMNS)
+    plan, _existing_count = queries.planned(read_workbook(data), now(), told=choices, **options)
     try:
         require(form.validate(), people_rules.FORM_INCOMPLETE)
         new_hash = people_actions.hash_if_strong(form.password.data)
@@ -124,13 +124,13 @@ def found() -> Any:
             account = actions.found_with_account(first, form.login.data, new_hash, at)
     except Refused as refused:
         extra = [] if form.errors else format_refusal_lines(refused)
-        return _preview(plan, 0, form, said, extra), refused.refusal.status
+        return _preview(plan, 0, form, choices, extra), refused.refusal.status
     pending_files.drop(form.token.data)
     opening.close()
-    inside = enter(account, url_for("front.desk"))
+    response = enter(account, url_for("front.desk"))
     actions.add_rest(rest, account.person_id)
-    remember_choices(COLUMNS, said)
-    return inside
+    remember_choices(COLUMNS, choices)
+    return response
 
 
 @bp.get("/people/add")
@@ -153,14 +153,18 @@ def add() -> Any:
     """Add the previewed workbook's new areas, roles and seats, then redirect to the administration page."""
     form = Add()
     data = pending_files.load_pending_file(form.token.data or "", _KEPT).encode("latin-1")
-    said = read_column_choices(COLUMNS)
-    plan, there = queries.planned(read_workbook(data), now(), term=form.term.data or "", told=said)
+    choices = read_column_choices(COLUMNS)
+    plan, existing_count = queries.planned(
+        read_workbook(data), now(), term=form.term.data or "", told=choices
+    )
     try:
         actions.add_in_turns(plan, partial(actions.add, get_actor()))
     except Refused as refused:
-        return _preview(plan, there, form, said, format_refusal_lines(refused)), refused.refusal.status
+        return _preview(
+            plan, existing_count, form, choices, format_refusal_lines(refused)
+        ), refused.refusal.status
     pending_files.drop(form.token.data)
-    remember_choices(COLUMNS, said)
+    remember_choices(COLUMNS, choices)
     return redirect(url_for("people.administration", added=1), 303)
 
 
@@ -178,27 +182,34 @@ def _checked(form: Bring) -> Any:
     return _previewed(form, data)
 
 
-def _previewed(form: Bring, data: bytes, typed: Typed | None = None) -> Any:
+def _previewed(form: Bring, data: bytes, minimal_form: Typed | None = None) -> Any:
     """Respond with the preview of workbook `data`, or with the upload form and its errors.
 
     The file is retained for the next attempt.
     """
     options = {"district": form.district.data or "", "term": form.term.data or ""}
-    said = read_column_choices(COLUMNS)
+    choices = read_column_choices(COLUMNS)
     try:
-        plan, there = queries.planned(read_workbook(data), now(), told=said, **options)
+        plan, existing_count = queries.planned(read_workbook(data), now(), told=choices, **options)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _choose(form, typed, asked=telling.build_questions(refused, said)), refused.refusal.status
-    nobody = not (plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date()))
-    if plan.faults or nobody:
         return _choose(
-            form, typed, plan, telling.build_questions(plan, said, needs_administrator=nobody)
+            form, minimal_form, questions=telling.build_questions(refused, choices)
+        ), refused.refusal.status
+    needs_administrator = not (
+        plan.faults or queries.is_founded() or plan.administrators(now().astimezone(ZONE).date())
+    )
+    if plan.faults or needs_administrator:
+        return _choose(
+            form,
+            minimal_form,
+            plan,
+            telling.build_questions(plan, choices, needs_administrator=needs_administrator),
         ), 422
     token = form.token.data or pending_files.keep(data.decode("latin-1"), _KEPT)
     if queries.is_founded():
-        return _preview(plan, there, Add(None, token=token, term=options["term"]), said)
-    return _preview(plan, there, Found(None, token=token, **options), said)
+        return _preview(plan, existing_count, Add(None, token=token, term=options["term"]), choices)
+    return _preview(plan, existing_count, Found(None, token=token, **options), choices)
 
 
 _MISSING = {NO_DISTRICT: "district", NO_TERM: "term", **dict.fromkeys(BESIDE.values(), "term")}
@@ -206,11 +217,14 @@ _MISSING = {NO_DISTRICT: "district", NO_TERM: "term", **dict.fromkeys(BESIDE.val
 
 
 def _choose(
-    form: Bring, typed: Typed | None = None, plan: Plan | None = None, asked: ColumnQuestions | None = None
+    form: Bring,
+    minimal_form: Typed | None = None,
+    plan: Plan | None = None,
+    questions: ColumnQuestions | None = None,
 ) -> str:
     """Render the workbook upload page with any faults and with fields for a missing district or term."""
-    wrong = plan.faults if plan and form.token.data else ()
-    missing = {_MISSING[one.why] for one in wrong if one.why in _MISSING}
+    plan_faults = plan.faults if plan and form.token.data else ()
+    missing = {_MISSING[fault.why] for fault in plan_faults if fault.why in _MISSING}
     # the typed term may be why there is no current administrator
     if plan and not plan.faults and form.term.data:
         missing.add("term")
@@ -220,37 +234,41 @@ def _choose(
     return render_template(
         "founding/bring.html",
         form=form,
-        typed=typed or Typed(None, prefix="typed"),
+        typed=minimal_form or Typed(None, prefix="typed"),
         faults=faults[: telling.MOST],
         more=len(faults) - telling.MOST,
         missing=sorted(missing),
         left_out=telling.remarks(plan.left_out if plan else ()),
-        asked=asked,
+        asked=questions,
         founded=queries.is_founded(),
     )
 
 
 def _preview(
-    plan: Plan, there: int, form: Found | Add, said: Mapping[str, str], extra: list[str] | None = None
+    plan: Plan,
+    existing_count: int,
+    form: Found | Add,
+    choices: Mapping[str, str],
+    extra: list[str] | None = None,
 ) -> str:
     """Render the confirmation page for a district setup plan.
 
-    `there` counts roles and seats that already exist; `said` holds manual column mappings.
+    `existing_count` counts roles and seats that already exist; `choices` holds manual column mappings.
     """
-    first = next(iter(plan.administrators(now().astimezone(ZONE).date())), None)
+    admin_office = next(iter(plan.administrators(now().astimezone(ZONE).date())), None)
     return render_template(
         "founding/preview.html",
         form=form,
         extra=extra,
         district=plan.district[-1],
         made=telling.made(plan),
-        coded=any(one.level != "grid" for one in plan.places),
-        there=there,
+        coded=any(place.level != "grid" for place in plan.places),
+        there=existing_count,
         warnings=format_warnings(plan.conflicts, now()),
         taken_as=telling.remarks(plan.taken_as),
         left_out=telling.remarks(plan.left_out),
-        administrator=first.who.name if first else "",
-        lists=[(one.sheet, build_preview(one.read, COLUMNS)) for one in plan.lists],
-        asked=telling.build_questions(plan, said),
+        administrator=admin_office.who.name if admin_office else "",
+        lists=[(table.sheet, build_preview(table.read, COLUMNS)) for table in plan.lists],
+        asked=telling.build_questions(plan, choices),
         founded=queries.is_founded(),
     )

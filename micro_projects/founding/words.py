@@ -37,14 +37,18 @@ _BY_LEVEL = {"district": "district", "subdistrict": "officer"}
 
 def role(title: str, level: str) -> str | None:
     """Return the role that a job title means in an area of this level, or None if it is not recognised."""
-    said = re.sub(r"\s", "", title)
-    own = next((key for key, name in ROLES.items() if said in (key, re.sub(r"\s", "", name))), None)
-    if own is not None:
-        return own
-    meant = next((key for key, words in _TITLES if re.search(words, said)), None)
-    if meant is None and level == "community" and re.fullmatch("(?:社区)?副?主任", said):  # zh only
+    compact_title = re.sub(r"\s", "", title)
+    exact_role = next(
+        (key for key, name in ROLES.items() if compact_title in (key, re.sub(r"\s", "", name))), None
+    )
+    if exact_role is not None:
+        return exact_role
+    matched_role = next((key for key, pattern in _TITLES if re.search(pattern, compact_title)), None)
+    if (
+        matched_role is None and level == "community" and re.fullmatch("(?:社区)?副?主任", compact_title)
+    ):  # zh only
         return "committee"
-    return _BY_LEVEL.get(level) if meant == "by_level" else meant or None
+    return _BY_LEVEL.get(level) if matched_role == "by_level" else matched_role or None
 
 
 class Term(NamedTuple):
@@ -61,20 +65,22 @@ _FROM = re.compile(rf"起?\s*{_DAY.pattern}[\s起至到\-—~]*(今|长期)?")  
 
 def term(first: str, last: str = "") -> Term | None:
     """Parse a term written in one cell (2027.1.1-2029.12.31) or two. Returns None if it is invalid."""
-    first, last = (re.sub(r"(?<!\d)(\d{4})(\d\d)(\d\d)(?!\d)", r"\1.\2.\3", one) for one in (first, last))
+    first, last = (re.sub(r"(?<!\d)(\d{4})(\d\d)(\d\d)(?!\d)", r"\1.\2.\3", text) for text in (first, last))
     if years := re.fullmatch(r"(\d{4})年?[\s至到\-—–~～]+(\d{4})年?", f"{first} {last}".strip()):  # zh only
         first, last = f"{years[1]}.1", f"{years[2]}.12"
-    found = [*_DAY.finditer(first), *_DAY.finditer(last)]
-    if not found or len(found) > 2 or (last.strip() and len(found) < 2 and not is_open(last)):
+    matches = [*_DAY.finditer(first), *_DAY.finditer(last)]
+    if not matches or len(matches) > 2 or (last.strip() and len(matches) < 2 and not is_open(last)):
         return None
-    if int(found[0][1]) not in YEARS or (len(found) == 1 and not _FROM.fullmatch(first.strip())):
+    if int(matches[0][1]) not in YEARS or (len(matches) == 1 and not _FROM.fullmatch(first.strip())):
         return None
-    closed = len(found) == 2 and int(found[1][1]) < date.max.year  # 9999-12-31 conventionally means no end
-    if closed and int(found[1][1]) not in YEARS:
+    has_end = (
+        len(matches) == 2 and int(matches[1][1]) < date.max.year
+    )  # 9999-12-31 conventionally means no end
+    if has_end and int(matches[1][1]) not in YEARS:
         return None
     try:
-        begins = _day(found[0], last=False)
-        ends = _day(found[1], last=True) + timedelta(days=1) if closed else None
+        begins = _day(matches[0], last=False)
+        ends = _day(matches[1], last=True) + timedelta(days=1) if has_end else None
     except ValueError:
         return None
     return Term(begins, ends)
@@ -85,28 +91,28 @@ def is_open(text: str) -> bool:
     return text.strip() in ("至今", "长期", "在任", "在职")  # zh only
 
 
-def _day(found: re.Match[str], *, last: bool) -> date:
+def _day(match: re.Match[str], *, last: bool) -> date:
     """Return the date in a regex match. Without a day, use the month's first day, or its last if `last`."""
-    year, month, day = int(found[1]), int(found[2]), int(found[3] or 0)
+    year, month, day = int(match[1]), int(match[2]), int(match[3] or 0)
     if day or not last:
         return date(year, month, day or 1)
     return date(year + month // 12, month % 12 + 1, 1) - timedelta(days=1)
 
 
-_DIGITS = {c: n for n, c in enumerate("零一二三四五六七八九")}  # zh only
+_DIGITS = {character: digit for digit, character in enumerate("零一二三四五六七八九")}  # zh only
 _SPELT = r"([0-9]{1,3}|[一二三四五六七八九十]{1,3})"  # zh only
 _NUMBER = re.compile(rf"第?\s*{_SPELT}\s*号?席位?|^第?\s*{_SPELT}\s*号?$")  # zh only
 
 
 def seat_number(text: str) -> int | None:
     """Parse a seat number from text such as 第3席, 3 or 第十二席; None if there is none."""  # zh only
-    found = _NUMBER.search(text.strip())
-    if found is None:
+    match = _NUMBER.search(text.strip())
+    if match is None:
         return None
-    said = found[1] or found[2]
-    if said.isdigit():
-        return int(said) or None
-    tens, ten, ones = said.rpartition("十")  # zh only
+    numeral = match[1] or match[2]
+    if numeral.isdigit():
+        return int(numeral) or None
+    tens, ten, ones = numeral.rpartition("十")  # zh only
     return (_DIGITS.get(tens, 1) * 10 if ten else 0) + _DIGITS.get(ones, 0) or None
 
 
@@ -137,8 +143,8 @@ _NOT_A_NAME = re.compile("各|所[属在]|全[区部体]|及|与|实事|名单|�
 
 def split_path(text: str) -> dict[str, str]:
     """Return the areas, by level, with which a text such as 云岭区青石街道桃源社区居委会 begins."""  # zh only
-    found = _PATH.match(re.sub(r"[\s/>\-—·]", "", text[:100]))
-    return {level: name for level, name in found.groupdict().items() if name} if found else {}
+    match = _PATH.match(re.sub(r"[\s/>\-—·]", "", text[:100]))
+    return {level: name for level, name in match.groupdict().items() if name} if match else {}
 
 
 def find_areas(title: str) -> dict[str, str]:

@@ -56,10 +56,12 @@ def find_preferred(who: Actor | None) -> Place | None:
     """Return the community last visited; for a user who lives or works in communities, always one of those."""
     communities = load_communities()
     remembered = communities.get(request.cookies.get(COOKIE) or current_app.config.get("FIRST_COMMUNITY", ""))
-    paths = [roll.path for roll in who.rolls] + [held.path for held in who.bound_by] if who else []
+    paths = [roll.path for roll in who.rolls] + [holding.path for holding in who.bound_by] if who else []
     if not paths:
         return remembered
-    if remembered and any(remembered.path.startswith(p) or p.startswith(remembered.path) for p in paths):
+    if remembered and any(
+        remembered.path.startswith(area_path) or area_path.startswith(remembered.path) for area_path in paths
+    ):
         return remembered
     return next(
         (communities[code] for path in paths for code in path.split("/") if code in communities), None
@@ -70,8 +72,12 @@ def find_current(who: Actor | None) -> Place | None:
     """Return the community of this page, else the preferred one, else the first in the user's area."""
     if place := request.environ.get(_VISITED) or _find_in_url():
         return mark_visited(place)
-    areas = tuple(held.path for held in who.holdings) if who else ()
-    candidates = (one for one in load_communities().values() if not areas or one.path.startswith(areas))
+    areas = tuple(holding.path for holding in who.holdings) if who else ()
+    candidates = (
+        community
+        for community in load_communities().values()
+        if not areas or community.path.startswith(areas)
+    )
     return find_preferred(who) or next(candidates, None)
 
 

@@ -34,28 +34,28 @@ def desk(who: Actor, now: datetime) -> dict[str, Any]:
     """Return the template context of a user's task list: own tasks by deadline, tasks waiting on others and recent
     proposals.
     """
-    known = _collect_items(who, now)
-    lines = [_line(item, now) for item in known if not item.waits]
+    items = _collect_items(who, now)
+    lines = [_line(item, now) for item in items if not item.waits]
     return {
         "lines": lines,
-        "bulk_tables": list_task_links(who, known),
-        "others": [_line(item, now) | {"late": False, "today": False} for item in known if item.waits],
-        "most": MOST if len(known) >= MOST else 0,
+        "bulk_tables": list_task_links(who, items),
+        "others": [_line(item, now) | {"late": False, "today": False} for item in items if item.waits],
+        "most": MOST if len(items) >= MOST else 0,
         "late": sum(line["late"] for line in lines),
         "today": sum(line["today"] for line in lines),
-        "roles": sorted({_(ROLES[h.role]) for h in who.holdings if h.role in ROLES}),
+        "roles": sorted({_(ROLES[holding.role]) for holding in who.holdings if holding.role in ROLES}),
         "oversees": bool(who.roles & {"officer", "district", "finance", "auditor"}),
         "is_firm": "contractor" in who.roles,
         "belongs": bool(who.rolls or who.bound_by),
         "coming": _coming(who, now) if not lines else [],
         "mine": [
             {
-                "title": p.title or _("未命名的草稿"),
-                "url": link("proposals.proposal", code=p.code),
-                "state": _(_STOPPED if stopped else OF_ANY_CYCLE[p.state]),
-                "tone": "ended" if stopped else TONES.get(p.state, "ended"),
+                "title": proposal.title or _("未命名的草稿"),
+                "url": link("proposals.proposal", code=proposal.code),
+                "state": _(_STOPPED if stopped else OF_ANY_CYCLE[proposal.state]),
+                "tone": "ended" if stopped else TONES.get(proposal.state, "ended"),
             }
-            for p, stopped in proposal_pages.newest_and_stopped(who.id)
+            for proposal, stopped in proposal_pages.newest_and_stopped(who.id)
         ],
     }
 
@@ -65,11 +65,11 @@ def list_tasks(who: Actor, now: datetime) -> list[dict[str, Any]]:
     return [_line(item, now) for item in _collect_items(who, now) if not item.waits]
 
 
-def _collect_items(who: Actor, now: datetime) -> list[DeskItem]:
+def _collect_items(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return every package's tasks for the user, by deadline."""
     items: list[DeskItem] = []
     for package in web_hooks.list_desk_items.kinds():
-        items += web_hooks.list_desk_items(package, who, now)
+        items += web_hooks.list_desk_items(package, actor, now)
     items.sort(key=lambda item: item.deadline or _NEVER)
     return [item for item in items if item.endpoint in current_app.view_functions]
 
@@ -77,14 +77,14 @@ def _collect_items(who: Actor, now: datetime) -> list[DeskItem]:
 def _line(item: DeskItem, now: datetime) -> dict[str, Any]:
     """Convert a task item to a template row with its text, URL and overdue and due-today flags."""
     due, today = item.deadline, now.astimezone(ZONE).date()
-    last = (due if item.begins else due - timedelta.resolution).astimezone(ZONE).date() if due else None
-    late = due is not None and due <= now and not (item.begins and last == today)
+    last_day = (due if item.begins else due - timedelta.resolution).astimezone(ZONE).date() if due else None
+    late = due is not None and due <= now and not (item.begins and last_day == today)
     return {
         "what": _filled(item.what, item),
         "url": link(item.endpoint, **item.args),
         "deadline": due,
         "late": late,
-        "today": not late and last == today,
+        "today": not late and last_day == today,
         "begins": item.begins,
         "blocked": [_filled(condition, item) for condition in item.blocked],
     }
@@ -97,17 +97,24 @@ def _filled(msgid: str, item: DeskItem) -> str:
     return format_message(text, Sentence(msgid, facts).kept(), language()) if "%(" in text else text
 
 
-def _coming(who: Actor, now: datetime) -> list[Any]:
+def _coming(actor: Actor, now: datetime) -> list[Any]:
     """Return the cycle progress of the user's communities, for display when the task list is empty."""
-    here = {r.path for r in who.rolls} | {h.path for h in who.bound_by}
-    mine = [
-        p for p in places.communities() if any(p.path.startswith(h) or h.startswith(p.path) for h in here)
+    paths = {roll.path for roll in actor.rolls} | {holding.path for holding in actor.bound_by}
+    communities = [
+        place
+        for place in places.communities()
+        if any(place.path.startswith(path) or path.startswith(place.path) for path in paths)
     ]
-    if len(mine) > _COMING:
-        runs = queries.begun()
-        mine = sorted((p for p in mine if p.id in runs), key=lambda p: not runs[p.id])[:_COMING]
-    years = queries.newest_cycles([p.id for p in mine])
-    cycle_ids = [y.cycle.id for y in years.values()]
-    shown = queries.notices(cycle_ids, "", now) if years else []
+    if len(communities) > _COMING:
+        is_running = queries.begun()
+        communities = sorted(
+            (place for place in communities if place.id in is_running),
+            key=lambda place: not is_running[place.id],
+        )[:_COMING]
+    years = queries.newest_cycles([place.id for place in communities])
+    cycle_ids = [year.cycle.id for year in years.values()]
+    notices = queries.notices(cycle_ids, "", now) if years else []
     _sessions, rounds = queries.meetings("", now, cycle_ids)
-    return [progress(p, years[p.id], shown, rounds, now) for p in mine if p.id in years]
+    return [
+        progress(place, years[place.id], notices, rounds, now) for place in communities if place.id in years
+    ]

@@ -30,17 +30,17 @@ class Act(NamedTuple):
 
 def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> dict[str, Any]:
     """Return the template context of the large-print home page: the community's progress and the buttons."""
-    told = pages.home(who, now, preferred)
-    first, open_now = told["first"], told["open_now"]
-    acts = []
+    context = pages.home(who, now, preferred)
+    first, open_now = context["first"], context["open_now"]
+    buttons = []
     if open_now:
         until = _("截止：%(end)s", end=last_minute(open_now.until)) if open_now.until else open_now.text
         voted = open_now.what in (_(rules.VOTED.what), _(rules.HOUSEHOLD_VOTED.what))
-        acts = [Act(open_now.what, until, open_now.url, not voted)]
-        acts += [Act(label, "", url) for label, url in open_now.more][: MOST - 1]
+        buttons = [Act(open_now.what, until, open_now.url, not voted)]
+        buttons += [Act(label, "", url) for label, url in open_now.more][: MOST - 1]
     place = preferred or (first.place if first else current_community.find_current(who))
     if place and place.uses("service_requests"):
-        acts.append(
+        buttons.append(
             Act(
                 _("反映问题"),
                 _("灯坏了、垃圾没人收，告诉社区"),
@@ -48,13 +48,13 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
             )
         )
     if who is not None:
-        acts.append(Act(_("我的待办"), _("等您办的事和您的提案"), url_for("front.desk")))
+        buttons.append(Act(_("我的待办"), _("等您办的事和您的提案"), url_for("front.desk")))
     if who is None:
-        acts.append(Act(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))
-        acts.append(Act(_("注册"), _("开通账号，要用身份证和手机"), link("people.register")))
+        buttons.append(Act(_("登录"), _("登录以后才能提案和投票"), link("people.sign_in")))
+        buttons.append(Act(_("注册"), _("开通账号，要用身份证和手机"), link("people.register")))
     elif who.unread:
-        acts.append(Act(_("查看消息"), _("有 %(n)d 条未读", n=who.unread), link("letters.inbox")))
-    if place and (call := build_tel_url(place.phone)):
-        acts.append(Act(_("给社区打电话"), place.phone, call))
-    acts.append(Act(_("找人帮忙"), _("社区的地址和电话"), url_for("front.help_page")))
-    return {"first": first, "acts": acts}
+        buttons.append(Act(_("查看消息"), _("有 %(n)d 条未读", n=who.unread), link("letters.inbox")))
+    if place and (tel_url := build_tel_url(place.phone)):
+        buttons.append(Act(_("给社区打电话"), place.phone, tel_url))
+    buttons.append(Act(_("找人帮忙"), _("社区的地址和电话"), url_for("front.help_page")))
+    return {"first": first, "acts": buttons}

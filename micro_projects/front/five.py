@@ -39,23 +39,27 @@ def desks(
     `running` is the number of notices open to objection. If the cycle has no active proposals, an `earlier` open
     cycle that is not in `decided` is shown instead.
     """
-    talks, deciding = cycle, _deciding(at_hand.proposals)
-    for one in earlier:
-        if not deciding and one.id not in decided and (deciding := _deciding(by_state(one.id))):
-            talks = one
-    builds = at_hand.running_year or at_hand.project_year or (cycle.slug if cycle else 0)
-    every = (
+    proposal_cycle, undecided_count = cycle, _deciding(at_hand.proposals)
+    for earlier_cycle in earlier:
+        if (
+            not undecided_count
+            and earlier_cycle.id not in decided
+            and (undecided_count := _deciding(by_state(earlier_cycle.id)))
+        ):
+            proposal_cycle = earlier_cycle
+    project_year = at_hand.running_year or at_hand.project_year or (cycle.slug if cycle else 0)
+    tiles = (
         Desk(
             _("议事决策"),
-            ngettext("%(num)d件提案在议", "%(num)d件提案在议", deciding)
-            if deciding
+            ngettext("%(num)d件提案在议", "%(num)d件提案在议", undecided_count)
+            if undecided_count
             else _("现在没有在议的提案"),
-            link("proposals.listing", place=place.code, year=talks.slug) if talks else "",
+            link("proposals.listing", place=place.code, year=proposal_cycle.slug) if proposal_cycle else "",
         ),
         Desk(
             _("服务执行"),
             _describe_projects(at_hand),
-            link("projects.projects", place=place.code, year=builds) if builds else "",
+            link("projects.projects", place=place.code, year=project_year) if project_year else "",
         ),
         Desk(
             _("评议监督"),
@@ -77,24 +81,24 @@ def desks(
             link("neighbourhood.of_place", place=place.code) if place.uses("service_requests") else "",
         ),
     )
-    return [desk for desk in every if desk.url]
+    return [tile for tile in tiles if tile.url]
 
 
-def _describe_projects(at_hand: AtHand) -> str:
+def _describe_projects(activity: AtHand) -> str:
     """Return a short summary of the community's projects in progress."""
-    if at_hand.running_years > 1:  # the link opens only one year's list
+    if activity.running_years > 1:  # the link opens only one year's list
         return str(
             _(
                 "%(num)d个项目在办，看%(cycle)s的",
-                num=at_hand.projects,
-                cycle=format_period(at_hand.running_year),
+                num=activity.projects,
+                cycle=format_period(activity.running_year),
             )
         )
-    if at_hand.projects:
-        return str(ngettext("%(num)d个项目在办", "%(num)d个项目在办", at_hand.projects))
-    return str(_("现在没有在办的，看办过的") if at_hand.project_year else _("还没有项目"))
+    if activity.projects:
+        return str(ngettext("%(num)d个项目在办", "%(num)d个项目在办", activity.projects))
+    return str(_("现在没有在办的，看办过的") if activity.project_year else _("还没有项目"))
 
 
 def _deciding(counts: Mapping[str, int]) -> int:
     """Return the number of proposals in non-final states, given counts by state."""
-    return sum(n for state, n in counts.items() if state not in PROPOSAL.finals)
+    return sum(count for state, count in counts.items() if state not in PROPOSAL.finals)

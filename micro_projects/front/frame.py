@@ -24,16 +24,16 @@ _COMMUNITY_DEPTH = 3
 
 def frame() -> dict[str, Any]:
     """Return the base template's context. It needs only the current user and the cached communities."""
-    who, settings, url_for = get_actor_or_none(), current_app.extensions["settings"], current_app.url_for
-    place = current_community.find_current(who)
+    actor, settings, url_for = get_actor_or_none(), current_app.extensions["settings"], current_app.url_for
+    place = current_community.find_current(actor)
     return {
         "my_community": place,
         "uses_feature": lambda feature: place is None or place.uses(feature),
         "nav": menu.build_links(menu.SECTIONS, place),
         "nav_more": menu.build_links(menu.COMMUNITY_PAGES, place),
-        "nav_staff": menu.build_staff_links(who, place),
+        "nav_staff": menu.build_staff_links(actor, place),
         "back_link": _find_way_back(),
-        "whose": _whose(who) if who else "",
+        "whose": _whose(actor) if actor else "",
         "lang": language(),
         "large_print": request.cookies.get(SIZE_COOKIE) == "large",
         "demo": settings.demo,
@@ -48,16 +48,18 @@ def frame() -> dict[str, Any]:
     }
 
 
-def _whose(who: Actor) -> str:
+def _whose(actor: Actor) -> str:
     """Return an opaque per-user token that separates users' drafts in browser storage."""
-    return hmac.digest(str(current_app.secret_key).encode(), f"draft {who.id}".encode(), "sha256").hex()[:12]
+    return hmac.digest(str(current_app.secret_key).encode(), f"draft {actor.id}".encode(), "sha256").hex()[
+        :12
+    ]
 
 
 def own_community(who: Actor) -> str:
     """Return the code of the user's community, from the roll or else a role held there; empty if there is none."""
-    paths = [r.path for r in who.rolls] + [h.path for h in who.holdings]
-    deep = (path.strip("/").split("/") for path in paths)
-    return next((parts[_COMMUNITY_DEPTH - 1] for parts in deep if len(parts) == _COMMUNITY_DEPTH), "")
+    paths = [roll.path for roll in who.rolls] + [holding.path for holding in who.holdings]
+    split_paths = (path.strip("/").split("/") for path in paths)
+    return next((parts[_COMMUNITY_DEPTH - 1] for parts in split_paths if len(parts) == _COMMUNITY_DEPTH), "")
 
 
 def _find_way_back() -> str:

@@ -63,10 +63,12 @@ def _put_withheld(place_id: int, now: datetime) -> None:
     """
     authors = [*withheld_words(place_id, SHOWN_STATES)]
     query = select(Proposal).where(Proposal.author_id.in_(authors), Proposal.version > 0)
-    theirs = db.session.scalars(query).all()
-    versions = proposals.versions([one.id for one in theirs])
-    for one, text in zip(theirs, redact_versions([versions[one.id] for one in theirs]), strict=True):
-        _put_proposal(one, text, now)
+    affected = db.session.scalars(query).all()
+    versions = proposals.versions([proposal.id for proposal in affected])
+    for proposal, text in zip(
+        affected, redact_versions([versions[proposal.id] for proposal in affected]), strict=True
+    ):
+        _put_proposal(proposal, text, now)
 
 
 def proposal_written(proposal: Proposal, words: ProposalVersion, now: datetime) -> None:
@@ -106,12 +108,12 @@ def some_of_list(place_id: int, kind: str) -> bool:
     """
     edition, path = lists.newest(place_id, kind), db.session.get_one(Place, place_id).path
     assert edition is not None
-    there = _of_list(path, kind)
-    if older := [entry_id for entry_id, at in there.values() if at != edition.at]:
+    indexed = _of_list(path, kind)
+    if older := [entry_id for entry_id, at in indexed.values() if at != edition.at]:
         _forget(older[:ENTRIES])
         return True
     entries, terms = [], []
-    for line in lists.lines_but(edition.id, there, ENTRIES):
+    for line in lists.lines_but(edition.id, indexed, ENTRIES):
         body = " ".join(filter(None, (line.said, line.whom, line.how, line.spot, line.unit)))
         entries.append((kind, line.code, path, line.name, _excerpt(body), bulk.encode_instant(edition.at)))
         terms.append(search_rules.indexed(f"{line.name} {line.code}", body))
@@ -121,10 +123,12 @@ def some_of_list(place_id: int, kind: str) -> bool:
     bulk.insert_rows(
         SearchEntry,
         "id kind code path title excerpt at",
-        [(n, *one) for n, one in zip(ids, entries, strict=True)],
+        [(new_id, *entry) for new_id, entry in zip(ids, entries, strict=True)],
     )
     bulk.insert_rows(
-        SearchTerm, "term entry_id", [(term, n) for n, its in zip(ids, terms, strict=True) for term in its]
+        SearchTerm,
+        "term entry_id",
+        [(term, new_id) for new_id, entry_terms in zip(ids, terms, strict=True) for term in entry_terms],
     )
     return bool(entries)
 

@@ -26,59 +26,64 @@ def of_cycle(place: Place, cycle: Cycle) -> list[tuple[str, list[tuple[str, str]
     """Return the links to a cycle's list pages as (topic, [(label, URL)]), omitting unused features."""
     unused = {endpoint for endpoint, feature in _FEATURES.items() if not place.uses(feature)}
     groups = (
-        (about, [(name, link(end, **needs)) for name, end, needs in ways if end not in unused])
-        for about, ways in _ways(place, cycle)
+        (
+            topic,
+            [(name, link(target, **url_args)) for name, target, url_args in specs if target not in unused],
+        )
+        for topic, specs in _ways(place, cycle)
     )
-    shown = [(about, [(name, url) for name, url in rows if url]) for about, rows in groups]
-    return [(about, rows) for about, rows in shown if rows]
+    available = [(topic, [(name, url) for name, url in rows if url]) for topic, rows in groups]
+    return [(topic, rows) for topic, rows in available if rows]
 
 
 def _ways(place: Place, cycle: Cycle) -> Sequence[tuple[str, Sequence[Way]]]:
     """Return (topic, [(label, endpoint, URL arguments)]) for all list pages of a community's cycle."""
-    of: dict[str, str | int] = {"place": place.code}
-    year = of | {"year": cycle.slug}
-    data: list[Way] = [
-        (_("工作成效：年度数据"), "neighbourhood.indicators", of | {"year": cycle.year}),
-        (_("开放数据"), "open_data.cycle", year),
+    place_args: dict[str, str | int] = {"place": place.code}
+    cycle_args = place_args | {"year": cycle.slug}
+    data_links: list[Way] = [
+        (_("工作成效：年度数据"), "neighbourhood.indicators", place_args | {"year": cycle.year}),
+        (_("开放数据"), "open_data.cycle", cycle_args),
     ]
     return [
         (
             _("提案"),
             [
-                (_("全部提案"), "proposals.listing", year),
-                (_("项目库"), "proposals.pool", of),
-                (_("列入投票还差什么"), "proposals.cycle_conditions", year),
+                (_("全部提案"), "proposals.listing", cycle_args),
+                (_("项目库"), "proposals.pool", place_args),
+                (_("列入投票还差什么"), "proposals.cycle_conditions", cycle_args),
             ],
         ),
         (
             _("商议"),
             [
-                (_("还没有答复的提问"), "deliberation.questions", year),
-                (_("社区党委 · 居委会对议题的意见"), "deliberation.agenda_opinion", year),
-                (_("观点征集"), "viewpoints.listing", of),
-                (_("协商会"), "forums.forums", of),
-                (_("议事会会议"), "council.sessions", of),
-                (_("议事会成员"), "council.members", of),
-                (_("发言管理：隐藏了多少、为什么"), "conduct.public", of),
+                (_("还没有答复的提问"), "deliberation.questions", cycle_args),
+                (_("社区党委 · 居委会对议题的意见"), "deliberation.agenda_opinion", cycle_args),
+                (_("观点征集"), "viewpoints.listing", place_args),
+                (_("协商会"), "forums.forums", place_args),
+                (_("议事会会议"), "council.sessions", place_args),
+                (_("议事会成员"), "council.members", place_args),
+                (_("发言管理：隐藏了多少、为什么"), "conduct.public", place_args),
             ],
         ),
         (
             _("投票和实施"),
             [
-                (_("投票轮次"), "voting.index", year),
-                (_("全部项目"), "projects.projects", year),
-                (_("资金"), "funds.money", year),
-                (_("全年预算和批次"), "funds.year_budget", of | {"year": cycle.year}),
-                (_("账簿与银行对账"), "bank.differences", year),
+                (_("投票轮次"), "voting.index", cycle_args),
+                (_("全部项目"), "projects.projects", cycle_args),
+                (_("资金"), "funds.money", cycle_args),
+                (_("全年预算和批次"), "funds.year_budget", place_args | {"year": cycle.year}),
+                (_("账簿与银行对账"), "bank.differences", cycle_args),
             ],
         ),
         (
             _("公开和监督"),
             [
-                (_("全部公示"), "notices.of_place", of),
-                (_("居民监督"), "oversight.place", of),
-                (_("居民反映"), "neighbourhood.of_place", of),
-                *(data if cycle.pack_hash is not None else ()),  # nothing is public before the cycle opens
+                (_("全部公示"), "notices.of_place", place_args),
+                (_("居民监督"), "oversight.place", place_args),
+                (_("居民反映"), "neighbourhood.of_place", place_args),
+                *(
+                    data_links if cycle.pack_hash is not None else ()
+                ),  # nothing is public before the cycle opens
             ],
         ),
     ]

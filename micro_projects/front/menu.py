@@ -114,7 +114,7 @@ STAFF_PAGES = (
 
 def build_links(entries: Iterable[Entry], place: Place | None) -> list[Link]:
     """Return links to the entries that apply in a community; without one, to those that need none."""
-    links, here = [], request.endpoint or ""
+    links, current_endpoint = [], request.endpoint or ""
     for entry in entries:
         if place and entry.feature and not place.uses(entry.feature):
             continue
@@ -125,7 +125,12 @@ def build_links(entries: Iterable[Entry], place: Place | None) -> list[Link]:
         else:
             continue
         links.append(
-            Link(str(entry.label), url, entry.icon, here == entry.endpoint or here.startswith(entry.section))
+            Link(
+                str(entry.label),
+                url,
+                entry.icon,
+                current_endpoint == entry.endpoint or current_endpoint.startswith(entry.section),
+            )
         )
     return links
 
@@ -142,12 +147,12 @@ def _takes_place(entry: Entry) -> bool:
     return current_app.url_map.is_endpoint_expecting(entry.endpoint, "place")
 
 
-def _is_offered(entry: Entry, who: Actor, place: Place | None) -> bool:
+def _is_offered(entry: Entry, actor: Actor, place: Place | None) -> bool:
     """Return whether the user has a role for the entry: in `place`, if the page is a community's."""
-    if entry.roles and who.roles.isdisjoint(entry.roles):
+    if entry.roles and actor.roles.isdisjoint(entry.roles):
         return False
     permission = GUARDED[current_app.view_functions[entry.endpoint]]
     # The counter's URL names no community, but a grid's worker cannot use it.
     if _takes_place(entry) or entry.endpoint == "counter.start":
-        return place is not None and may(who, permission, place.id, place.path)
-    return any(may(who, permission, held.place_id, held.path) for held in who.holdings)
+        return place is not None and may(actor, permission, place.id, place.path)
+    return any(may(actor, permission, holding.place_id, holding.path) for holding in actor.holdings)

@@ -66,11 +66,13 @@ LAST = 20
 def page(who: Actor, now: datetime) -> dict[str, Any]:
     """Return the template context of the personal data page: stored details, content counts and recent actions."""
     counts = db.session.execute(*_select_page(who.id)).one()
-    written = [(_(name), count) for (_column, name), count in zip(WRITTEN.values(), counts, strict=True)]
+    content_counts = [
+        (_(name), count) for (_column, name), count in zip(WRITTEN.values(), counts, strict=True)
+    ]
     return {
         "known": _known(who.id),
         "entry": people.my_entry(who.id),
-        "written": [(name, count) for name, count in written if count],
+        "written": [(name, count) for name, count in content_counts if count],
         "acts": _acts(who.id, LAST),
         "years": rules.KEPT.days // 365,
         "firm_years": (rules.KEPT + rules.FIRMS_LONGER).days // 365,
@@ -85,8 +87,8 @@ def _select_page(
     """Build the query for the personal data page: one count per table of content written by or to the person
     (`WRITTEN`).
     """
-    each = [_counted(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
-    return select(*each)
+    counts = [_counted(table, column, person_id) for table, (column, _name) in WRITTEN.items()]
+    return select(*counts)
 
 
 def whole(who: Actor, now: datetime) -> dict[str, Any]:
@@ -102,12 +104,12 @@ def whole(who: Actor, now: datetime) -> dict[str, Any]:
         _("名册登记"): _plain(entry._asdict()) if entry else {},
         _("角色"): [
             {
-                _("角色"): _(ROLES[h.role]),
-                _("地方"): h.place,
-                _("开始"): _said(h.from_on),
-                _("结束"): _said(h.until_on),
+                _("角色"): _(ROLES[holding.role]),
+                _("地方"): holding.place,
+                _("开始"): _said(holding.from_on),
+                _("结束"): _said(holding.until_on),
             }
-            for h in people.holdings(who.id, now)
+            for holding in people.holdings(who.id, now)
         ],
         _("办理记录"): [
             {_("时间"): at.isoformat(), _("事项"): act, _("编号"): code} for at, act, code in _acts(who.id)
@@ -119,23 +121,23 @@ def whole(who: Actor, now: datetime) -> dict[str, Any]:
 
 def _known(person_id: int) -> list[tuple[str, str]]:
     """Return the person's decrypted details as (label, value) pairs; empty if their key has been destroyed."""
-    wrapped = people.key_of(person_id)
+    wrapped_key = people.key_of(person_id)
     query = select(PersonSecret.kind, PersonSecret.ciphertext).where(PersonSecret.person_id == person_id)
     sealed = {kind: text for kind, text in db.session.execute(query) if text is not None}
-    if wrapped is None:
+    if wrapped_key is None:
         return []
-    opened = people.vault().opener(wrapped)
-    return [(_(name), opened(kind, sealed[kind])) for kind, name in SECRETS.items() if kind in sealed]
+    decrypt = people.vault().opener(wrapped_key)
+    return [(_(name), decrypt(kind, sealed[kind])) for kind, name in SECRETS.items() if kind in sealed]
 
 
-def _acts(person_id: int, most: int | None = None) -> list[tuple[datetime, str, str]]:
-    """Return (time, action label, subject code) for the person's audit-trail entries, newest first, up to `most`."""
+def _acts(person_id: int, limit: int | None = None) -> list[tuple[datetime, str, str]]:
+    """Return (time, action label, subject code) for the person's audit-trail entries, newest first, up to `limit`."""
     query = (
         select(JournalEntry.at, JournalEntry.act, SubjectRow.code)
         .outerjoin(SubjectRow, SubjectRow.id == JournalEntry.subject_id)
         .where(JournalEntry.person_id == person_id)
         .order_by(JournalEntry.id.desc())
-        .limit(most)
+        .limit(limit)
     )
     return [
         (at, _(WORDS[act]) if act in WORDS else act, code or "")
@@ -153,11 +155,11 @@ def _drafts(person_id: int) -> list[dict[str, Any]]:
 def _reported(person_id: int) -> list[dict[str, Any]]:
     """Return what the person wrote on their own service requests, and on those these were merged into or became."""
     keys = (Matter.id, Matter.joined_id, Matter.signal_id)
-    matters = union(*(select(key).where(Matter.reporter_id == person_id) for key in keys))
+    request_ids = union(*(select(key).where(Matter.reporter_id == person_id) for key in keys))
     query = (
         select(SubjectRow.code, MatterTurn.at, MatterTurn.text)
         .join(SubjectRow, SubjectRow.id == MatterTurn.matter_id)
-        .where(MatterTurn.matter_id.in_(matters), MatterTurn.by_id == person_id, MatterTurn.text != "")
+        .where(MatterTurn.matter_id.in_(request_ids), MatterTurn.by_id == person_id, MatterTurn.text != "")
     )
     return [_plain(dict(row)) for row in db.session.execute(query.order_by(MatterTurn.id)).mappings()]
 
@@ -176,9 +178,13 @@ def _counted(name: str, column: str, person_id: int) -> ScalarSelect[int]:
 def _rows(name: str, column: str, person_id: int) -> list[dict[str, Any]]:
     """Return the person's rows of table `name`, decrypted, without ids, hashes or references to other people."""
     table = _table(name)
-    read: Mapping[str, Any] = letters.words() if name == "letter" else {}
-    told = [read.get(one.name, one) for one in table.c if not one.foreign_keys and not one.primary_key]
-    query = select(*told).where(table.c[column] == person_id).order_by(*table.primary_key)
+    overrides: Mapping[str, Any] = letters.words() if name == "letter" else {}
+    columns = [
+        overrides.get(table_column.name, table_column)
+        for table_column in table.c
+        if not table_column.foreign_keys and not table_column.primary_key
+    ]
+    query = select(*columns).where(table.c[column] == person_id).order_by(*table.primary_key)
     query = query.add_columns(*table.primary_key) if name in SEALED else query
     rows = [dict(row) for row in db.session.execute(query).mappings()]
     if name in SEALED:

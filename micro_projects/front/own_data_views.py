@@ -28,8 +28,8 @@ def own_data_page() -> Any:
 
 def _page(refused: Refused | None) -> str:
     """Render the personal data page with any error."""
-    told = translate_refusal(refused.refusal, refused.facts) if refused else ()
-    return render_template("front/own_data.html", **own_data.page(get_actor(), now()), refused=told)
+    error_lines = translate_refusal(refused.refusal, refused.facts) if refused else ()
+    return render_template("front/own_data.html", **own_data.page(get_actor(), now()), refused=error_lines)
 
 
 @bp.get("/account/data.json")
@@ -37,10 +37,10 @@ def _page(refused: Refused | None) -> str:
 def own_data_file() -> Any:
     """Send all of the user's personal data as a JSON download."""
     body = json.dumps(own_data.whole(get_actor(), now()), ensure_ascii=False, indent=1)
-    answer = Response(body, mimetype="application/json")
-    save_as(answer, "my-data.json")
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+    response = Response(body, mimetype="application/json")
+    save_as(response, "my-data.json")
+    response.headers["Cache-Control"] = "no-store"
+    return response
 
 
 @bp.post("/account/data/contacts")

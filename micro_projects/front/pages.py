@@ -80,103 +80,129 @@ def home(who: Actor | None, now: datetime, preferred: Place | None = None) -> di
     """Return the home page's context: communities' cycle progress (the `preferred` one and the user's own
     first), running notices and overdue approvals.
     """
-    every, owed = places.communities(), owed_queries.owed("", now)
-    mine = {r.place_id for r in who.rolls} | {h.place_id for h in who.holdings} if who else set()
-    known, directory = {p.id: p for p in every}, places.directory(every)
-    chosen = preferred.id if preferred else 0
+    communities, owed = places.communities(), owed_queries.owed("", now)
+    own_place_ids = (
+        {roll.place_id for roll in who.rolls} | {holding.place_id for holding in who.holdings}
+        if who
+        else set()
+    )
+    places_by_id, directory = {area.id: area for area in communities}, places.directory(communities)
+    preferred_id = preferred.id if preferred else 0
     if directory:
-        every = _foremost(every, mine | {chosen})
-    years = queries.newest_cycles([p.id for p in every])
-    newest = [y.cycle.id for y in years.values()]
-    having = [place for place in every if place.id in years]
-    having.sort(
+        communities = _foremost(communities, own_place_ids | {preferred_id})
+    years = queries.newest_cycles([area.id for area in communities])
+    cycle_ids = [year.cycle.id for year in years.values()]
+    with_cycle = [place for place in communities if place.id in years]
+    with_cycle.sort(
         key=lambda place: (
-            place.id != chosen,
-            place.id not in mine,
+            place.id != preferred_id,
+            place.id not in own_place_ids,
             years[place.id].cycle.state != "open",
             place.code,
         )
     )
     # In a large district, other communities' notices would crowd out this one's.
-    shown = queries.notices(newest, having[0].path if directory and having else "", now)
-    sessions, rounds = queries.meetings("", now, newest, open_in=having[0].id if having else 0)
-    posted, votes = _by_cycle(shown, lambda s: s.notice.cycle_id), _by_cycle(rounds, lambda r: r.cycle_id)
+    notices = queries.notices(cycle_ids, with_cycle[0].path if directory and with_cycle else "", now)
+    sessions, rounds = queries.meetings("", now, cycle_ids, open_in=with_cycle[0].id if with_cycle else 0)
+    notices_by_cycle, rounds_by_cycle = (
+        _by_cycle(notices, lambda summary: summary.notice.cycle_id),
+        _by_cycle(rounds, lambda voting_round: voting_round.cycle_id),
+    )
     lines = []
-    for n, place in enumerate(having):
-        key = years[place.id].cycle.id
-        lines.append(progress(place, years[place.id], posted[key], votes[key], now, dated=n <= SHOWN_IN_FULL))
-    first = lines[0] if lines else None
-    own = first is not None and first.place.id in mine
-    next_door = first and who and who.rolls and not own and not who.roles_in(first.place.path)
-    here = [s for s in sessions if first and s.place_id == first.place.id]
+    for index, place in enumerate(with_cycle):
+        cycle_id = years[place.id].cycle.id
+        lines.append(
+            progress(
+                place,
+                years[place.id],
+                notices_by_cycle[cycle_id],
+                rounds_by_cycle[cycle_id],
+                now,
+                dated=index <= SHOWN_IN_FULL,
+            )
+        )
+    featured = lines[0] if lines else None
+    is_own = featured is not None and featured.place.id in own_place_ids
+    is_outsider = featured and who and who.rolls and not is_own and not who.roles_in(featured.place.path)
+    local_sessions = [session for session in sessions if featured and session.place_id == featured.place.id]
     return {
-        "first": first,
-        "own": own,
-        "open_now": _at_home(who, first, here, rounds, now) if first and not next_door else None,
-        "lines": [line for line in lines if line is not first][:SHOWN_IN_FULL],
-        "others": [line for line in lines if line is not first][SHOWN_IN_FULL:],
-        "without": [p for p in every if p.id not in years],
+        "first": featured,
+        "own": is_own,
+        "open_now": _at_home(who, featured, local_sessions, rounds, now)
+        if featured and not is_outsider
+        else None,
+        "lines": [line for line in lines if line is not featured][:SHOWN_IN_FULL],
+        "others": [line for line in lines if line is not featured][SHOWN_IN_FULL:],
+        "without": [area for area in communities if area.id not in years],
         "directory": directory,
-        "running": _running([s for s in shown if first and s.notice.place_id == first.place.id], known, now),
-        "elsewhere": _running(
-            [s for s in shown if not first or s.notice.place_id != first.place.id], known, now
+        "running": _running(
+            [summary for summary in notices if featured and summary.notice.place_id == featured.place.id],
+            places_by_id,
+            now,
         ),
-        "sessions": [_session_line(s) for s in here],
-        "overview": overview.build_overview(first.place, first.cycle, now) if first else None,
+        "elsewhere": _running(
+            [summary for summary in notices if not featured or summary.notice.place_id != featured.place.id],
+            places_by_id,
+            now,
+        ),
+        "sessions": [_session_line(session) for session in local_sessions],
+        "overview": overview.build_overview(featured.place, featured.cycle, now) if featured else None,
         "overdue": _overdue(owed.approvals, now),
         "not_ratified": owed.not_ratified,
     }
 
 
-def _foremost(every: Sequence[Place], mine: set[int]) -> list[Place]:
+def _foremost(communities: Sequence[Place], own_place_ids: set[int]) -> list[Place]:
     """Choose the communities to feature in a large district: the user's own, or else one with a cycle, preferring
     open cycles.
     """
     is_open = queries.begun()
-    having = [place for place in every if place.id in is_open]
-    own = [place for place in having if place.id in mine]
-    return sorted(own or having, key=lambda place: not is_open[place.id])[: 1 + SHOWN_IN_FULL if own else 1]
+    with_cycle = [place for place in communities if place.id in is_open]
+    own_communities = [place for place in with_cycle if place.id in own_place_ids]
+    return sorted(own_communities or with_cycle, key=lambda place: not is_open[place.id])[
+        : 1 + SHOWN_IN_FULL if own_communities else 1
+    ]
 
 
 def _by_cycle(rows: Sequence[T], cycle_of: Callable[[T], int | None]) -> defaultdict[int | None, list[T]]:
     """Group rows by cycle id."""
-    found: defaultdict[int | None, list[T]] = defaultdict(list)
+    groups: defaultdict[int | None, list[T]] = defaultdict(list)
     for row in rows:
-        found[cycle_of(row)].append(row)
-    return found
+        groups[cycle_of(row)].append(row)
+    return groups
 
 
 def _open_now(
-    who: Actor | None,
+    actor: Actor | None,
     place: Place,
-    line: Progress | None,
+    cycle_progress: Progress | None,
     sessions: Sequence[CouncilSession],
     *,
     under_way: bool = False,
 ) -> Open | None:
     """Return the most urgent action to suggest to the visitor in a community, such as proposing or voting, or None.
 
-    `line` is the cycle's progress. During voting it looks up whether they are eligible and have voted.
+    `cycle_progress` is the cycle's progress. During voting it looks up whether they are eligible and have voted.
     """
-    voter, marked = None, None
-    if who and line and line.round and line.standing.why == "voting":
-        mine = voting.mine_of(line.round.id, who.id)
-        voter, marked = mine.voter, mine.channel
+    voter, channel = None, None
+    if actor and cycle_progress and cycle_progress.round and cycle_progress.standing.why == "voting":
+        voter_status = voting.mine_of(cycle_progress.round.id, actor.id)
+        voter, channel = voter_status.voter, voter_status.channel
     return open_to(
-        who,
+        actor,
         place,
-        line,
+        cycle_progress,
         sessions,
-        voted=marked is not None,
-        on_paper=marked == "paper",
+        voted=channel is not None,
+        on_paper=channel == "paper",
         voter=voter,
         under_way=under_way,
     )
 
 
 def _at_home(
-    who: Actor | None,
-    line: Progress,
+    actor: Actor | None,
+    cycle_progress: Progress,
     sessions: Sequence[CouncilSession],
     rounds: Sequence[Round],
     now: datetime,
@@ -185,34 +211,49 @@ def _at_home(
 
     An earlier cycle's open vote takes priority over the newest cycle's actions.
     """
-    usual = _open_now(who, line.place, line, sessions)
-    for one in rounds:
-        earlier = one.place_id == line.place.id and one.cycle_id != line.cycle.id
-        if earlier and one.resolve_by == "residents" and now < one.closes_at:
-            votes = replace(line, round=one, standing=Standing(RESOLVE, "voting", one.closes_at))
-            if ballot := _open_now(who, line.place, votes, ()):
-                more = [(usual.label, usual.url), *usual.more] if usual else []
+    default_action = _open_now(actor, cycle_progress.place, cycle_progress, sessions)
+    for voting_round in rounds:
+        earlier = (
+            voting_round.place_id == cycle_progress.place.id
+            and voting_round.cycle_id != cycle_progress.cycle.id
+        )
+        if earlier and voting_round.resolve_by == "residents" and now < voting_round.closes_at:
+            voting_progress = replace(
+                cycle_progress,
+                round=voting_round,
+                standing=Standing(RESOLVE, "voting", voting_round.closes_at),
+            )
+            if ballot := _open_now(actor, cycle_progress.place, voting_progress, ()):
+                other_actions = (
+                    [(default_action.label, default_action.url), *default_action.more]
+                    if default_action
+                    else []
+                )
                 text = (
                     _("上一批的投票还在进行。%(text)s", text=ballot.text)
-                    if line.cycle.batch > 1
+                    if cycle_progress.cycle.batch > 1
                     else _("上一年度的投票还在进行。%(text)s", text=ballot.text)
                 )
-                return replace(ballot, text=text, more=more)
-    return usual
+                return replace(ballot, text=text, more=other_actions)
+    return default_action
 
 
-def _running(shown: Sequence[queries.Shown], known: dict[int, Place], now: datetime) -> list[dict[str, Any]]:
+def _running(
+    notices: Sequence[queries.Shown], places_by_id: dict[int, Place], now: datetime
+) -> list[dict[str, Any]]:
     """Return template rows for the notices that are still running, soonest ending first."""
-    runs = [s for s in shown if s.notice.ends_at is not None and s.notice.ends_at > now]
-    runs.sort(key=lambda s: (s.notice.ends_at or now, s.notice.id))
-    return [notice_line(s, known) for s in runs[: queries.RUNNING]]
+    running = [
+        summary for summary in notices if summary.notice.ends_at is not None and summary.notice.ends_at > now
+    ]
+    running.sort(key=lambda summary: (summary.notice.ends_at or now, summary.notice.id))
+    return [notice_line(summary, places_by_id) for summary in running[: queries.RUNNING]]
 
 
-def _overdue(late: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[dict[str, Any]]:
+def _overdue(overdue: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[dict[str, Any]]:
     """Return template rows (title, URL, deadline, working days late) for proposals whose approval by the
     sub-district is overdue (P14).
     """
-    calendar = places.calendar() if late else None
+    calendar = places.calendar() if overdue else None
     return [
         {
             "title": proposal.title,
@@ -220,7 +261,7 @@ def _overdue(late: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[d
             "due": due,
             "days": calendar_rules.working_days_between(due, now, calendar),
         }
-        for proposal, due in late
+        for proposal, due in overdue
         if calendar is not None
     ]
 
@@ -228,40 +269,42 @@ def _overdue(late: Sequence[tuple[Proposal, datetime]], now: datetime) -> list[d
 def community(place: Place, who: Actor | None, now: datetime) -> dict[str, Any]:
     """Return the template context of a community's page."""
     years = queries.cycles_of(place.id)
-    going = [y for state in ("open", "moved", "planned") for y in years if y.cycle.state == state]
-    current = next(iter([*going, *years]), None)
-    shown = queries.notices([current.cycle.id] if current else [], place.path, now)
+    active = [year for state in ("open", "moved", "planned") for year in years if year.cycle.state == state]
+    current = next(iter([*active, *years]), None)
+    notices = queries.notices([current.cycle.id] if current else [], place.path, now)
     sessions, rounds = queries.meetings(place.path, now)
-    line = progress(place, current, shown, rounds, now) if current else None
-    at_hand = queries.at_hand(current.cycle.id if current else 0, place.id)
-    listed = _running(shown, {place.id: place}, now)
-    earlier = [y.cycle for y in going[1:] if y.cycle.state == "open"]
-    decided = {r.cycle_id for r in rounds if r.state == "adopted"}
-    own = current.cycle if current else None
+    cycle_progress = progress(place, current, notices, rounds, now) if current else None
+    counts = queries.at_hand(current.cycle.id if current else 0, place.id)
+    notice_rows = _running(notices, {place.id: place}, now)
+    earlier = [year.cycle for year in active[1:] if year.cycle.state == "open"]
+    decided = {voting_round.cycle_id for voting_round in rounds if voting_round.state == "adopted"}
+    current_cycle = current.cycle if current else None
     return {
-        "desks": five.desks(place, own, at_hand, len(listed), earlier=earlier, decided=decided),
+        "desks": five.desks(place, current_cycle, counts, len(notice_rows), earlier=earlier, decided=decided),
         "place": place,
-        "line": line,
-        "open_now": _at_home(who, line, sessions, rounds, now)
-        if line
+        "line": cycle_progress,
+        "open_now": _at_home(who, cycle_progress, sessions, rounds, now)
+        if cycle_progress
         else _open_now(who, place, None, sessions),
-        "running": listed,
-        "overview": overview.build_overview(place, own, now) if own else None,
-        "sessions": [_session_line(s) for s in sessions],
-        "forums": [_forum_line(f) for f in forums.coming(place.path)],
+        "running": notice_rows,
+        "overview": overview.build_overview(place, current_cycle, now) if current_cycle else None,
+        "sessions": [_session_line(session) for session in sessions],
+        "forums": [_forum_line(forum) for forum in forums.coming(place.path)],
         "rounds": [
-            _round_line(r, now) for r in rounds if own and (r.cycle_id == own.id or r.state in RUNNING)
+            _round_line(voting_round, now)
+            for voting_round in rounds
+            if current_cycle and (voting_round.cycle_id == current_cycle.id or voting_round.state in RUNNING)
         ],
         "holders": _holders(place, now),
-        "roll": at_hand.roll,
+        "roll": counts.roll,
         "cycles": [
             {
-                "title": y.cycle.label,
-                "state": _(CYCLE_STATES[y.cycle.state]),
-                "pool": Money(y.cycle.pack.pool) if y.cycle.batch == 1 else None,
-                "url": link("front.cycle", place=place.code, year=y.cycle.slug),
+                "title": year.cycle.label,
+                "state": _(CYCLE_STATES[year.cycle.state]),
+                "pool": Money(year.cycle.pack.pool) if year.cycle.batch == 1 else None,
+                "url": link("front.cycle", place=place.code, year=year.cycle.slug),
             }
-            for y in years
+            for year in years
         ],
         "lists": lists.of_cycle(place, current.cycle) if current else [],
         "roll_url": link("people.roll", place=place.code)
@@ -291,36 +334,40 @@ HELP = (
 """Search keywords that suggest a help page: (keywords, title, endpoint)."""
 
 
-def _asks(typed: str, words: str) -> bool:
-    """Return whether the search text contains any of the space-separated `words`."""
-    return any(word in to_simplified(typed) for word in words.split())
+def _asks(query: str, keywords: str) -> bool:
+    """Return whether the search text contains any of the space-separated `keywords`."""
+    return any(word in to_simplified(query) for word in keywords.split())
 
 
 def search(asked: Mapping[str, str]) -> dict[str, Any]:
     """Run the search in the query arguments and return the results page's context, falling back to near matches."""
-    typed = text.clean_line(asked.get("q", ""))[:80]
+    query = text.clean_line(asked.get("q", ""))[:80]
     kind = asked.get("kind", "") if asked.get("kind", "") in SEARCHED else ""
-    ways = search_rules.ways(typed)
+    term_lists = search_rules.ways(query)
     # Show proposals, projects and services before the notices about them.
-    first = () if kind else search_queries.search_any(ways, THINGS, limit=FIRST)
-    shown = [row.id for row in first]
-    first = () if after_id() else first
-    rows = search_queries.search_any(ways, [kind] if kind else [], "", after_id(), SIZE + 1, shown)
-    nearly = not (first or rows or after_id())
-    if nearly and (topic := search_rules.extract_topic(typed)):
+    top_hits = () if kind else search_queries.search_any(term_lists, THINGS, limit=FIRST)
+    shown_ids = [row.id for row in top_hits]
+    top_hits = () if after_id() else top_hits
+    rows = search_queries.search_any(term_lists, [kind] if kind else [], "", after_id(), SIZE + 1, shown_ids)
+    is_fuzzy = not (top_hits or rows or after_id())
+    if is_fuzzy and (topic := search_rules.extract_topic(query)):
         rows = search_queries.search_closest(search_rules.asked(topic), [kind] if kind else THINGS, FIRST)
-    elif nearly:
-        rows = search_queries.search_any(search_rules.nearly(typed), [kind] if kind else [], limit=FIRST)
-    found_page = page(rows, lambda row: row.id)
+    elif is_fuzzy:
+        rows = search_queries.search_any(search_rules.nearly(query), [kind] if kind else [], limit=FIRST)
+    result_page = page(rows, lambda row: row.id)
     return {
-        "typed": typed,
+        "typed": query,
         "kind": kind,
-        "nearly": nearly,
+        "nearly": is_fuzzy,
         "kinds": [("", _("全部"))] + [(key, _(name)) for key, (name, _endpoint) in SEARCHED.items()],
-        "rows": [_found_line(row) for row in (*first, *found_page.rows)],
-        "next_key": found_page.next_key,
-        "help": find_pages(typed)
-        + [(_(title), link(endpoint)) for words, title, endpoint in HELP if typed and _asks(typed, words)],
+        "rows": [_found_line(row) for row in (*top_hits, *result_page.rows)],
+        "next_key": result_page.next_key,
+        "help": find_pages(query)
+        + [
+            (_(title), link(endpoint))
+            for keywords, title, endpoint in HELP
+            if query and _asks(query, keywords)
+        ],
     }
 
 
@@ -329,10 +376,10 @@ def _found_line(row: SearchEntry) -> dict[str, str]:
 
     In English, notice titles are translated and their Chinese excerpts dropped.
     """
-    ours = row.kind == "notice" and language() == "en"
+    translates_title = row.kind == "notice" and language() == "en"
     return {
-        "title": _(row.title) if ours else row.title,
-        "excerpt": "" if ours else row.excerpt,
+        "title": _(row.title) if translates_title else row.title,
+        "excerpt": "" if translates_title else row.excerpt,
         "code": row.code,
         "kind": _(SEARCHED[row.kind][0]),
         "url": link(SEARCHED[row.kind][1], code=row.code),
@@ -379,9 +426,9 @@ def _holders(place: Place, now: datetime) -> list[tuple[str, list[str]]]:
         name = holder.name if holder.place == place.name else f"{holder.name}（{called(holder.place)}）"
         by_role.setdefault(holder.role, {})[holder.person_id, name] = name
     return [
-        (_(ROLES[r]), list(by_role[r].values()))
-        for r in ROLES
-        if r in by_role and r not in ("supervisor", "contractor")
+        (_(ROLES[role]), list(by_role[role].values()))
+        for role in ROLES
+        if role in by_role and role not in ("supervisor", "contractor")
     ]
 
 
@@ -392,8 +439,8 @@ def _by_state(cycle_id: int, resolve_by: str) -> list[tuple[str, int]]:
     counts, stopped = counts_and_stopped(cycle_id)
     for state in stopped.values():
         counts[state] -= 1
-    lines = [(word, counts.get(state, 0)) for state, word in state_names(resolve_by).items()]
-    return [(_(word), n) for word, n in (*lines, (STEPS["proposal.stop"], len(stopped))) if n]
+    lines = [(label, counts.get(state, 0)) for state, label in state_names(resolve_by).items()]
+    return [(_(label), count) for label, count in (*lines, (STEPS["proposal.stop"], len(stopped))) if count]
 
 
 def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[str, Any]:
@@ -401,37 +448,47 @@ def cycle(place: Place, year: Slug, who: Actor | None, now: datetime) -> dict[st
 
     Raises `Refused` (404) if the community has no cycle that year.
     """
-    years = {y.cycle.slug: y for y in queries.cycles_of(place.id)}
-    own = require_found(years.get(year), NO_CYCLE)
-    shown = queries.notices([own.cycle.id], place.path, now)
+    years = {cycle_year.cycle.slug: cycle_year for cycle_year in queries.cycles_of(place.id)}
+    current = require_found(years.get(year), NO_CYCLE)
+    notices = queries.notices([current.cycle.id], place.path, now)
     sessions, rounds = queries.meetings(place.path, now)
-    line = progress(place, own, shown, rounds, now)
-    pack = own.cycle.pack
-    earlier = [y.cycle for y in years.values() if y.cycle.ordinal < own.cycle.ordinal]
-    later = [y.cycle for y in years.values() if y.cycle.ordinal > own.cycle.ordinal]
-    compared = next((one for one in earlier if one.pack_hash), None)
-    last = compared.pack if compared else None
-    under_way = any(one.state in ("planned", "moved", "open") for one in later)
+    cycle_progress = progress(place, current, notices, rounds, now)
+    ruleset = current.cycle.pack
+    earlier = [
+        cycle_year.cycle for cycle_year in years.values() if cycle_year.cycle.ordinal < current.cycle.ordinal
+    ]
+    later = [
+        cycle_year.cycle for cycle_year in years.values() if cycle_year.cycle.ordinal > current.cycle.ordinal
+    ]
+    compared = next((other_cycle for other_cycle in earlier if other_cycle.pack_hash), None)
+    previous_ruleset = compared.pack if compared else None
+    under_way = any(other_cycle.state in ("planned", "moved", "open") for other_cycle in later)
     return {
         "place": place,
-        "line": line,
-        "phases": own.phases,
-        "open_now": _open_now(who, place, line, sessions, under_way=under_way),
-        "notices": [notice_line(s, {place.id: place}) for s in line.shown],
-        "sessions": [_session_line(s) for s in sessions if s.cycle_id in (None, own.cycle.id)],
-        "rounds": [_round_line(r, now) for r in rounds if r.cycle_id == own.cycle.id],
-        "states": _by_state(own.cycle.id, pack.for_procedure(line.simplified).resolve_by),
-        "state": _(CYCLE_STATES[own.cycle.state]),
-        "pool": Money(pack.pool),
-        "budget": pack.round_budget(),
-        "totals": load_year_totals(place.id, own.cycle.year),
-        "reserves": [
-            (_("变更预备金"), pack.share(pack.variation_reserve, Money(pack.pool)), 2),
-            (_("应急预备金"), pack.share(pack.urgent_reserve, Money(pack.pool)), 3),
+        "line": cycle_progress,
+        "phases": current.phases,
+        "open_now": _open_now(who, place, cycle_progress, sessions, under_way=under_way),
+        "notices": [notice_line(summary, {place.id: place}) for summary in cycle_progress.shown],
+        "sessions": [
+            _session_line(session) for session in sessions if session.cycle_id in (None, current.cycle.id)
         ],
-        "main_lines": pack_table.lines(pack, MAIN_RULES, last),
-        "rules": folded(own.cycle, compared),
+        "rounds": [
+            _round_line(voting_round, now)
+            for voting_round in rounds
+            if voting_round.cycle_id == current.cycle.id
+        ],
+        "states": _by_state(current.cycle.id, ruleset.for_procedure(cycle_progress.simplified).resolve_by),
+        "state": _(CYCLE_STATES[current.cycle.state]),
+        "pool": Money(ruleset.pool),
+        "budget": ruleset.round_budget(),
+        "totals": load_year_totals(place.id, current.cycle.year),
+        "reserves": [
+            (_("变更预备金"), ruleset.share(ruleset.variation_reserve, Money(ruleset.pool)), 2),
+            (_("应急预备金"), ruleset.share(ruleset.urgent_reserve, Money(ruleset.pool)), 3),
+        ],
+        "main_lines": pack_table.lines(ruleset, MAIN_RULES, previous_ruleset),
+        "rules": folded(current.cycle, compared),
         "compared": compared,
-        "lists": lists.of_cycle(place, own.cycle),
+        "lists": lists.of_cycle(place, current.cycle),
         "adjacent": [*later[-1:], *earlier[:1]],
     }

@@ -50,45 +50,55 @@ class PassedOn(NamedTuple):
 
 def _proposal(code: str, now: datetime) -> PassedOn:
     """Build the shareable summary of a proposal. Raises `Refused` if it has not been submitted."""
-    sheet = proposal_pages.load_proposal_page(code)
-    one = sheet.proposal
-    require(one.is_public, proposal_rules.NO_PROPOSAL)
-    until, life = proposal_showing.deadline(sheet), proposal_showing.life(one)
-    held = proposal_showing.held_sentence(sheet, holds.of_subject(one.id))
-    said = held or proposal_showing.first_sentence(sheet, until, now, life)
-    if sheet.version:
-        said = f"{_in_short(redact_version(sheet.version).problem)}\n{said}"
-    return _made(one.title, sheet.place, said, url_for("proposals.proposal", code=code), one.state_since)
+    page = proposal_pages.load_proposal_page(code)
+    proposal = page.proposal
+    require(proposal.is_public, proposal_rules.NO_PROPOSAL)
+    until, history = proposal_showing.deadline(page), proposal_showing.life(proposal)
+    hold_sentence = proposal_showing.held_sentence(page, holds.of_subject(proposal.id))
+    summary = hold_sentence or proposal_showing.first_sentence(page, until, now, history)
+    if page.version:
+        summary = f"{_in_short(redact_version(page.version).problem)}\n{summary}"
+    return _made(
+        proposal.title, page.place, summary, url_for("proposals.proposal", code=code), proposal.state_since
+    )
 
 
 def _in_short(text: str) -> str:
     """Collapse whitespace and truncate the text to `SHORT` characters with an ellipsis."""
-    first = " ".join(text.split())
-    return first if len(first) <= SHORT else f"{first[:SHORT]}…"
+    collapsed = " ".join(text.split())
+    return collapsed if len(collapsed) <= SHORT else f"{collapsed[:SHORT]}…"
 
 
 def _notice(code: str, now: datetime) -> PassedOn:
     """Build the shareable summary of a notice."""
     posted = notice_pages.posted(code)
-    title, said = notice_showing.title(posted.notice), notice_showing.sentence(posted.entry)
+    title, summary = notice_showing.title(posted.notice), notice_showing.sentence(posted.entry)
     address = url_for("notices.notice", code=posted.notice.code)
-    return _made(title, posted.place, said, address, posted.notice.posted_at)
+    return _made(title, posted.place, summary, address, posted.notice.posted_at)
 
 
 def _round(code: str, now: datetime) -> PassedOn:
     """Build the shareable summary of a voting round."""
-    one = rounds.round_or_404(code)
-    said = round_pages.state_of(one)
-    if one.state == "open" and one.resolve_by == "residents":
-        said = _("正在投票，到%(closes)s截止。名册上的居民都可以投。", closes=last_minute(one.closes_at))
-    place = db.session.get_one(Place, one.place_id)
-    return _made(round_pages.title_of(one), place, said, url_for("voting.round", code=code), one.state_since)
+    voting_round = rounds.round_or_404(code)
+    summary = round_pages.state_of(voting_round)
+    if voting_round.state == "open" and voting_round.resolve_by == "residents":
+        summary = _(
+            "正在投票，到%(closes)s截止。名册上的居民都可以投。", closes=last_minute(voting_round.closes_at)
+        )
+    place = db.session.get_one(Place, voting_round.place_id)
+    return _made(
+        round_pages.title_of(voting_round),
+        place,
+        summary,
+        url_for("voting.round", code=code),
+        voting_round.state_since,
+    )
 
 
-def _made(title: str, place: Place, said: str, path: str, since: datetime) -> PassedOn:
+def _made(title: str, place: Place, summary: str, path: str, since: datetime) -> PassedOn:
     """Build a `PassedOn` with the area's display name and the absolute URL for `path`."""
     return PassedOn(
-        title, get_place_name(place), said, f"{current_app.extensions['settings'].base_url}{path}", since
+        title, get_place_name(place), summary, f"{current_app.extensions['settings'].base_url}{path}", since
     )
 
 
@@ -114,22 +124,22 @@ def words(one: PassedOn) -> str:
 
 def drawn(one: PassedOn, form: str) -> bytes:
     """Render the summary with a QR code, as a `png` card for phones or a `pdf` poster."""
-    ask, note = _("用微信扫一扫，看全文"), _("不方便上网，请到社区服务窗口，工作人员当面代办。")
-    return _drawn(one, form, ask, note, _("网址的二维码"))
+    prompt, note = _("用微信扫一扫，看全文"), _("不方便上网，请到社区服务窗口，工作人员当面代办。")
+    return _drawn(one, form, prompt, note, _("网址的二维码"))
 
 
 @lru_cache(maxsize=64)
-def _drawn(one: PassedOn, form: str, ask: str, note: str, alt: str) -> bytes:
-    """Typeset the share card or poster (cached). `ask`, `note` and `alt` are the translated captions."""
-    told = {
-        "card": form == "png",
-        "office": one.place,
-        "title": one.title,
-        "said": one.said,
-        "square": draw_qr_code(one.address),
+def _drawn(content: PassedOn, file_format: str, prompt: str, note: str, alt: str) -> bytes:
+    """Typeset the share card or poster (cached). `prompt`, `note` and `alt` are the translated captions."""
+    data = {
+        "card": file_format == "png",
+        "office": content.place,
+        "title": content.title,
+        "said": content.said,
+        "square": draw_qr_code(content.address),
         "square_alt": alt,
-        "ask": ask,
+        "ask": prompt,
         "note": note,
     }
-    make = picture if form == "png" else typeset
-    return make("passed_on", told, dated=one.since)
+    render = picture if file_format == "png" else typeset
+    return render("passed_on", data, dated=content.since)

@@ -18,23 +18,25 @@ from micro_projects.web.pdf.documents import pdf
 @allow("front.read")
 def pass_on(kind: str, code: str) -> Any:
     """Show the share page for a proposal, notice or round."""
-    one = passing_on.of(kind, code, now())
-    return render_template("front/pass_on.html", one=one, words=passing_on.words(one), kind=kind, code=code)
+    content = passing_on.of(kind, code, now())
+    return render_template(
+        "front/pass_on.html", one=content, words=passing_on.words(content), kind=kind, code=code
+    )
 
 
 @bp.get("/pass-on/<kind>/<code>.png")
 @allow("front.read")
 def passed_picture(kind: str, code: str) -> Any:
     """Send an item's PNG share card, which is also used in link previews."""
-    one = passing_on.of(kind, code, now())
+    content = passing_on.of(kind, code, now())
     with acquire_slot():
-        return Response(passing_on.drawn(one, "png"), mimetype="image/png")
+        return Response(passing_on.drawn(content, "png"), mimetype="image/png")
 
 
 @bp.get("/pass-on/<kind>/<code>.pdf")
 @allow("front.read")
 def poster(kind: str, code: str) -> Any:
     """Send an item's printable PDF poster."""
-    one = passing_on.of(kind, code, now())
+    content = passing_on.of(kind, code, now())
     with acquire_slot():
-        return pdf(passing_on.drawn(one, "pdf"), code)
+        return pdf(passing_on.drawn(content, "pdf"), code)

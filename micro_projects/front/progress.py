@@ -45,9 +45,9 @@ class Progress:
         """A translated sentence describing the cycle's current status."""
         if station_rules.EXECUTE in self.standing.left_out:
             return str(_(station_rules.NOTHING_BUILT))
-        why = self.standing.why
-        other = station_rules.BY_COUNCIL.get(why) if self.by_council else None
-        return str(_(other or station_rules.WORDS[why]))
+        reason = self.standing.why
+        council_wording = station_rules.BY_COUNCIL.get(reason) if self.by_council else None
+        return str(_(council_wording or station_rules.WORDS[reason]))
 
     @property
     def by_council(self) -> bool:
@@ -80,20 +80,32 @@ def progress(
     Stage dates are omitted unless `dated`.
     """
     cycle = year.cycle
-    own = [s for s in shown if s.notice.cycle_id == cycle.id and s.notice.owner_code == cycle.code]
-    held = [r for r in rounds if r.cycle_id == cycle.id]
-    simplified = _shows_simplified(own, held)
-    posted = [s.posted for s in own if s.notice.kind == "C1" or s.notice.simplified == simplified]
-    newest = max((r for r in held if r.simplified == simplified), key=lambda r: r.id, default=None)
+    cycle_notices = [
+        summary
+        for summary in shown
+        if summary.notice.cycle_id == cycle.id and summary.notice.owner_code == cycle.code
+    ]
+    cycle_rounds = [voting_round for voting_round in rounds if voting_round.cycle_id == cycle.id]
+    simplified = _shows_simplified(cycle_notices, cycle_rounds)
+    posted = [
+        summary.posted
+        for summary in cycle_notices
+        if summary.notice.kind == "C1" or summary.notice.simplified == simplified
+    ]
+    newest = max(
+        (voting_round for voting_round in cycle_rounds if voting_round.simplified == simplified),
+        key=lambda voting_round: voting_round.id,
+        default=None,
+    )
     vote = _vote(newest, now) if newest else None
-    standing = station_rules.standing(cycle.state, year.phases, posted, vote, now)
+    stage = station_rules.standing(cycle.state, year.phases, posted, vote, now)
     return Progress(
         place,
         cycle,
-        standing,
+        stage,
         _dates(year, station_rules.gates(posted, vote, now), newest, now, simplified) if dated else [],
-        station_rules.days_left(standing.until, now, ZONE),
-        own,
+        station_rules.days_left(stage.until, now, ZONE),
+        cycle_notices,
         newest,
         simplified,
     )
@@ -101,29 +113,34 @@ def progress(
 
 def _shows_simplified(notices: Sequence[Shown], rounds: Sequence[Round]) -> bool:
     """Return whether a cycle's progress is that of its simplified proposals, which lead until they are decided."""
-    for one in rounds:
-        if one.state != "adopted":
-            return one.simplified
-    if not any(s.notice.simplified for s in notices) or any(not one.simplified for one in rounds):
+    for voting_round in rounds:
+        if voting_round.state != "adopted":
+            return voting_round.simplified
+    if not any(summary.notice.simplified for summary in notices) or any(
+        not voting_round.simplified for voting_round in rounds
+    ):
         return False
     has_standard = any(
-        s.notice.kind == "D1" and s.posted.subjects and not s.notice.simplified for s in notices
+        summary.notice.kind == "D1" and summary.posted.subjects and not summary.notice.simplified
+        for summary in notices
     )
-    return not (has_standard and any(s.notice.kind == "D3" and s.posted.passed for s in notices))
+    return not (
+        has_standard and any(summary.notice.kind == "D3" and summary.posted.passed for summary in notices)
+    )
 
 
-def _vote(one: Round, now: datetime) -> Vote:
+def _vote(voting_round: Round, now: datetime) -> Vote:
     """Return the facts about a voting round that are needed to work out which stage its budgeting cycle is at."""
     return Vote(
-        one.state == "adopted",
-        one.opens_at,
-        one.closes_at,
-        begun=one.state != "frozen",
-        keepers=bool(one.keepers),
-        by_council=one.resolve_by == "council",
-        since=one.state_since,
-        days_owed=seems_closed(one, now),
-        counted=one.state == "counted",
+        voting_round.state == "adopted",
+        voting_round.opens_at,
+        voting_round.closes_at,
+        begun=voting_round.state != "frozen",
+        keepers=bool(voting_round.keepers),
+        by_council=voting_round.resolve_by == "council",
+        since=voting_round.state_since,
+        days_owed=seems_closed(voting_round, now),
+        counted=voting_round.state == "counted",
     )
 
 
@@ -205,20 +222,20 @@ def open_to(
         on_web=round_ is not None and round_.on_web and not on_paper,
     )
     pages = _pages(place, now_at, sessions) | ({"plan": ""} if under_way else {})
-    standing = now_at.standing if now_at else None
-    found = rules.offers(visitor, standing, {name for name, url in pages.items() if url})
-    if not found:
+    stage = now_at.standing if now_at else None
+    offers = rules.offers(visitor, stage, {name for name, url in pages.items() if url})
+    if not offers:
         return None
-    if now_at and now_at.cycle.pack_hash and pages["propose"] and rules.PROPOSE_NOW not in found:
-        found.append(rules.PROPOSE_NOW)  # between batches, into the project pool
-    first, *others = found
+    if now_at and now_at.cycle.pack_hash and pages["propose"] and rules.PROPOSE_NOW not in offers:
+        offers.append(rules.PROPOSE_NOW)  # between batches, into the project pool
+    first, *others = offers
     return Open(
         _(first.what),
         _(first.text),
         pages[first.page],
         _(first.label),
-        standing.until if standing and first.page in _DATED else None,
-        [(_(o.label), pages[o.page]) for o in others if o.page != first.page],
+        stage.until if stage and first.page in _DATED else None,
+        [(_(offer.label), pages[offer.page]) for offer in others if offer.page != first.page],
     )
 
 
@@ -226,7 +243,9 @@ _DATED = ("propose", "notice", "vote", "ballot")
 """Page keys whose action ends with the current stage."""
 
 
-def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSession]) -> dict[str, str]:
+def _pages(
+    place: Place, cycle_progress: Progress | None, sessions: Sequence[CouncilSession]
+) -> dict[str, str]:
     """Return the URLs for the actions that a community's page can suggest (propose, vote, object and so on), by
     page key; empty where the page is unavailable.
     """
@@ -235,19 +254,19 @@ def _pages(place: Place, now_at: Progress | None, sessions: Sequence[CouncilSess
         "convene": link("council.convene", place=place.code),
         "session": link("council.session", code=sessions[0].code) if sessions else "",
     }
-    if now_at is None:
+    if cycle_progress is None:
         return pages
-    year = {"place": place.code, "year": now_at.cycle.slug}
-    notice = current_notice(now_at)
+    year = {"place": place.code, "year": cycle_progress.cycle.slug}
+    notice = current_notice(cycle_progress)
     return pages | {
         "open": link("cycles.opening", **year),
         "propose": link("proposals.new", **year),
         "proposals": link("proposals.listing", **year),
         "projects": link("projects.projects", **year),
         "notice": link("notices.notice", code=notice.code) if notice else "",
-        "ballot": link("voting.vote", code=now_at.round.code) if now_at.round else "",
-        "vote": link("voting.round", code=now_at.round.code) if now_at.round else "",
-        "result": link("voting.result", code=now_at.round.code) if now_at.round else "",
+        "ballot": link("voting.vote", code=cycle_progress.round.code) if cycle_progress.round else "",
+        "vote": link("voting.round", code=cycle_progress.round.code) if cycle_progress.round else "",
+        "result": link("voting.result", code=cycle_progress.round.code) if cycle_progress.round else "",
     }
 
 
@@ -255,11 +274,11 @@ def current_notice(now_at: Progress) -> Notice | None:
     """Return the notice that controls the current stage, else the newest of its kind or of any kind; None if there
     is none.
     """
-    standing = now_at.standing
-    kind = _GATES.get(standing.at)
-    alike = [s.notice for s in now_at.shown if kind in (None, s.notice.kind)]
-    running = [notice for notice in alike if standing.until and notice.ends_at == standing.until]
-    return next(reversed(running or alike), None)
+    stage = now_at.standing
+    kind = _GATES.get(stage.at)
+    candidates = [summary.notice for summary in now_at.shown if kind in (None, summary.notice.kind)]
+    running = [notice for notice in candidates if stage.until and notice.ends_at == stage.until]
+    return next(reversed(running or candidates), None)
 
 
 _GATES = {station_rules.D1: "D1", station_rules.D2: "D2", station_rules.D3: "D3"}

@@ -107,13 +107,13 @@ def _with_phases() -> Select[Cycle, Phase]:
     return query.join(Phase, Phase.cycle_id == Cycle.id).order_by(Cycle.ordinal.desc(), Cycle.id)
 
 
-def _years(query: Select[Cycle, Phase], given: dict[str, Any]) -> list[Year]:
-    """Execute a (cycle, phase) query with parameters `given` and group the phases by cycle."""
-    found: dict[int, Year] = {}
-    for cycle, phase in db.session.execute(query, given):
-        year = found.setdefault(cycle.id, Year(cycle, {}))
+def _years(query: Select[Cycle, Phase], params: dict[str, Any]) -> list[Year]:
+    """Execute a (cycle, phase) query with parameters `params` and group the phases by cycle."""
+    years: dict[int, Year] = {}
+    for cycle, phase in db.session.execute(query, params):
+        year = years.setdefault(cycle.id, Year(cycle, {}))
         year.phases[phase.name] = (phase.starts_at, phase.ends_at)
-    return list(found.values())
+    return list(years.values())
 
 
 class Shown(NamedTuple):
@@ -127,14 +127,14 @@ def notices(cycle_ids: Sequence[int], path: str, now: datetime) -> list[Shown]:
     """Return, oldest first, these cycles' notices of rules, proposals, deliberation and results, plus the 20
     running notices under the area `path` that end soonest. Each comes with its subject and objection counts.
     """
-    found: dict[int, Shown] = {}
-    for n, outage, *counted in db.session.execute(*_notices(cycle_ids, path, now)):
-        posted = Posted(n.kind, n.posted_at, n.ends_at, *counted)
-        posted = replace(posted, box_checked=n.letter_box_at is not None)
-        if outage and not posted.passed and seems_over_after(n, [outage], now):
-            found[n.id] = Shown(n, replace(posted, days_owed=True))
-        found.setdefault(n.id, Shown(n, posted))
-    return list(found.values())
+    summaries: dict[int, Shown] = {}
+    for notice, outage, *counts in db.session.execute(*_notices(cycle_ids, path, now)):
+        posted = Posted(notice.kind, notice.posted_at, notice.ends_at, *counts)
+        posted = replace(posted, box_checked=notice.letter_box_at is not None)
+        if outage and not posted.passed and seems_over_after(notice, [outage], now):
+            summaries[notice.id] = Shown(notice, replace(posted, days_owed=True))
+        summaries.setdefault(notice.id, Shown(notice, posted))
+    return list(summaries.values())
 
 
 @built_once
@@ -145,8 +145,8 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tupl
     objections, upheld procedural objections, proposals on the ballot and projects.
     """
     subjects, released = (
-        _of_notice(what, NoticeSubject.notice_id)
-        for what in (func.count(), func.count(NoticeSubject.released_at))
+        _of_notice(aggregate, NoticeSubject.notice_id)
+        for aggregate in (func.count(), func.count(NoticeSubject.released_at))
     )
     objections = _of_notice(func.count(), Objection.notice_id).where(Objection.state.in_(OPEN_STATES))
     upheld = _of_notice(func.count(), Objection.notice_id).where(
@@ -158,22 +158,22 @@ def _notices(cycle_ids: Sequence[int], path: str, now: datetime) -> Select[*tupl
     projects = select(func.count()).where(
         Notice.kind == "C1", SubjectRow.cycle_id == Notice.cycle_id, SubjectRow.kind == Project.KIND
     )
-    each = (subjects, released, objections, upheld, on_ballot, projects)
-    counted = (one.correlate(Notice).scalar_subquery() for one in each)
+    subqueries = (subjects, released, objections, upheld, on_ballot, projects)
+    counts = (subquery.correlate(Notice).scalar_subquery() for subquery in subqueries)
     gates = and_(Notice.cycle_id.in_(cycle_ids), Notice.kind.in_(GATES))
     running = and_(starts_with(Notice.path, path), Notice.ends_at > now)
     soonest = select(Notice.id).where(running).order_by(Notice.ends_at, Notice.id).limit(RUNNING).subquery()
     # a union lets each half use its index
-    either = union_all(select(Notice.id).where(gates), select(soonest.c.id))
-    query = select(Notice, Outage, *counted).outerjoin_from(Notice, Outage, unaccounted())
-    return query.where(Notice.id.in_(either)).order_by(Notice.id)
+    notice_ids = union_all(select(Notice.id).where(gates), select(soonest.c.id))
+    query = select(Notice, Outage, *counts).outerjoin_from(Notice, Outage, unaccounted())
+    return query.where(Notice.id.in_(notice_ids)).order_by(Notice.id)
 
 
-def _of_notice(what: Any, of: Any) -> Select[int]:
-    """Build a subquery computing `what` over rows whose column `of` is the outer notice's id, so only listed
+def _of_notice(aggregate: Any, notice_column: Any) -> Select[int]:
+    """Build a subquery computing `aggregate` over rows whose column `notice_column` is the outer notice's id, so only listed
     notices are counted.
     """
-    return select(what).where(of == Notice.id)
+    return select(aggregate).where(notice_column == Notice.id)
 
 
 def meetings(
@@ -183,8 +183,8 @@ def meetings(
 
     With `cycle_ids`, rounds are limited to those cycles plus any open round in community `open_in`.
     """
-    asked = _meetings(path) if cycle_ids is None else _meetings_of(path, cycle_ids, open_in)
-    rows: Sequence[Any] = db.session.execute(*asked).all()
+    statement = _meetings(path) if cycle_ids is None else _meetings_of(path, cycle_ids, open_in)
+    rows: Sequence[Any] = db.session.execute(*statement).all()
     return [row[0] for row in rows if row[0] is not None], [row[1] for row in rows if row[1] is not None]
 
 
@@ -205,26 +205,26 @@ def _meetings_of(path: str, cycle_ids: Sequence[int], open_in: int) -> Select[Co
     return _met(path, SubjectRow.cycle_id.in_(cycle_ids), running)
 
 
-def _met(path: str, *counting: ColumnElement[bool]) -> Select[CouncilSession, Round]:
+def _met(path: str, *round_filters: ColumnElement[bool]) -> Select[CouncilSession, Round]:
     """Build the query for upcoming or running council sessions, and non-void voting rounds that match any
     `counting` condition, under the area `path`.
 
     Each row is (session, None) or (None, round).
     """
     live = CouncilSession.state.in_(("convened", "checking_in", "open"))
-    of_rounds = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
-    of_rounds = of_rounds.where(
+    round_ids = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id)
+    round_ids = round_ids.where(
         SubjectRow.kind == Round.KIND, Round.state != "void", Round.imported.is_(False)
     )
     # a union lets each part use its index
-    rounds = (of_rounds.where(counts).correlate(None) for counts in counting)
-    either = union_all(select(CouncilSession.id).where(live).correlate(None), *rounds)
+    rounds = (round_ids.where(condition).correlate(None) for condition in round_filters)
+    subject_ids = union_all(select(CouncilSession.id).where(live).correlate(None), *rounds)
     return (
         select(CouncilSession, Round)
         .select_from(SubjectRow)
         .outerjoin(CouncilSession, CouncilSession.id == SubjectRow.id)
         .outerjoin(Round, Round.id == SubjectRow.id)
-        .where(SubjectRow.id.in_(either), starts_with(SubjectRow.path, path))
+        .where(SubjectRow.id.in_(subject_ids), starts_with(SubjectRow.path, path))
         .order_by(CouncilSession.starts_at, SubjectRow.id)
         # Each row is either a session or a round; the joined subject belongs to whichever is present.
         .options(contains_eager(CouncilSession.subject), contains_eager(Round.subject))
@@ -252,12 +252,12 @@ class AtHand(NamedTuple):
 
 def at_hand(cycle_id: int, place_id: int) -> AtHand:
     """Return a community's headline counts (proposals, roll, projects, service requests) in one query."""
-    found = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
+    totals = {row[0]: row[1] for row in db.session.execute(*_at_hand(cycle_id, place_id))}
     names = ("roll", "projects", "matters", "running_year", "project_year", "running_years")
     for name in (".running_year", ".project_year"):
-        found[name] = found[name] and ordinal_to_slug(found[name])
-    others = [found.pop(f".{name}", 0) or 0 for name in names]
-    return AtHand(found, *others)
+        totals[name] = totals[name] and ordinal_to_slug(totals[name])
+    others = [totals.pop(f".{name}", 0) or 0 for name in names]
+    return AtHand(totals, *others)
 
 
 @built_once
@@ -267,14 +267,16 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
     A name is a proposal state with its count in the cycle, or starts with a dot: roll size, unfinished projects,
     open service requests and project years.
     """
-    here = SubjectRow.place_id == place_id
+    in_place = SubjectRow.place_id == place_id
     roll = select(literal(".roll"), func.count()).where(
         RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
     )
     projects = select(literal(".projects"), func.count(Project.id)).join(
         SubjectRow, SubjectRow.id == Project.id
     )
-    matters = select(literal(".matters"), func.count(Matter.id)).join(SubjectRow, SubjectRow.id == Matter.id)
+    service_requests = select(literal(".matters"), func.count(Matter.id)).join(
+        SubjectRow, SubjectRow.id == Matter.id
+    )
     running = Project.state.not_in(PROJECT.finals)
     newest = func.max(Cycle.ordinal)
 
@@ -282,13 +284,13 @@ def _at_hand(cycle_id: int, place_id: int) -> CompoundSelect[Any]:
         """Build the query for an aggregate of the cycle years of the community's projects, labelled `name`."""
         query = select(literal(name), aggregate).select_from(SubjectRow)
         query = query.join(Project, Project.id == SubjectRow.id).join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        return query.where(here, SubjectRow.kind == Project.KIND)
+        return query.where(in_place, SubjectRow.kind == Project.KIND)
 
     return union_all(
         select_counts(cycle_id),
         roll,
-        projects.where(here, SubjectRow.kind == Project.KIND, running),
-        matters.where(here, SubjectRow.kind == Matter.KIND, Matter.state.in_(HOLDING)),
+        projects.where(in_place, SubjectRow.kind == Project.KIND, running),
+        service_requests.where(in_place, SubjectRow.kind == Matter.KIND, Matter.state.in_(HOLDING)),
         select_years(".running_year", newest).where(running),
         select_years(".project_year", newest),
         select_years(".running_years", func.count(Cycle.id.distinct())).where(running),
@@ -305,8 +307,8 @@ _by_state = built_once(select_counts)
 
 def counts(cycle_id: int, place_id: int) -> tuple[dict[str, int], int]:
     """Return the cycle's submitted proposals counted by state, and the size of the community's roll."""
-    found = at_hand(cycle_id, place_id)
-    return found.proposals, found.roll
+    totals = at_hand(cycle_id, place_id)
+    return totals.proposals, totals.roll
 
 
 def ready(check: Callable[[], bool]) -> bool:
@@ -323,12 +325,12 @@ def unready(check: Callable[[], str]) -> str:
 
     Database errors become a reason.
     """
-    why = "the database does not answer"
+    reason = "the database does not answer"
 
-    def fine() -> bool:
+    def run_check() -> bool:
         """Run the readiness check, save its failure reason in `why` and return whether it passed."""
-        nonlocal why
-        why = check()
-        return not why
+        nonlocal reason
+        reason = check()
+        return not reason
 
-    return "" if ready(fine) else why
+    return "" if ready(run_check) else reason

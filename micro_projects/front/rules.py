@@ -151,45 +151,48 @@ _NOTICE_OVER = ("letter_box", "box_checked", "notice_owed")
 
 def offers(who: Visitor, standing: Standing | None, pages: Collection[str]) -> list[Offer]:
     """Return the actions to suggest to the visitor, most urgent first, limited to those whose page is in `pages`."""
-    wanted = (VOTE if one is CAST and CAST.page not in pages else one for one in _wanted(who, standing))
-    return [offer for offer in wanted if offer.page in pages]
+    candidates = (
+        VOTE if candidate is CAST and CAST.page not in pages else candidate
+        for candidate in _wanted(who, standing)
+    )
+    return [offer for offer in candidates if offer.page in pages]
 
 
-def _wanted(who: Visitor, standing: Standing | None) -> list[Offer]:
+def _wanted(visitor: Visitor, stage: Standing | None) -> list[Offer]:
     """Return the actions that suit the visitor's roles and the cycle's stage, most urgent first."""
-    if standing is None:
-        return [PLAN] if who.roles & {"moderator", "worker"} else []
-    found: list[Offer] = []
-    if standing.why == "moved" and "officer" in who.roles:
-        found.append(OPEN)
-    if standing.why == "planned" and "moderator" in who.roles:
-        found.append(CONVENE)
+    if stage is None:
+        return [PLAN] if visitor.roles & {"moderator", "worker"} else []
+    role_offers: list[Offer] = []
+    if stage.why == "moved" and "officer" in visitor.roles:
+        role_offers.append(OPEN)
+    if stage.why == "planned" and "moderator" in visitor.roles:
+        role_offers.append(CONVENE)
     if (
-        standing.at in (AFTER, BEFORE)
-        and standing.why in ("ended", "dropped")
-        and who.roles & {"moderator", "worker"}
+        stage.at in (AFTER, BEFORE)
+        and stage.why in ("ended", "dropped")
+        and visitor.roles & {"moderator", "worker"}
     ):
-        found.append(PLAN)
-    if "council_member" in who.roles:
-        found.append(SESSION)
-    if standing.why == "voting" and who.voted:
-        return [*found, _received(who)]
-    if standing.why == "voting" and not who.on_web:
-        return [*found, AT_COUNTER]
-    if standing.why == "screening":
-        return [*found, SECOND]
-    if standing.at == BEFORE and standing.why in _NOTICE_OVER:
-        return [*found, READ_RULES]
-    may_vote = standing.why == "voting" and who.on_roll
+        role_offers.append(PLAN)
+    if "council_member" in visitor.roles:
+        role_offers.append(SESSION)
+    if stage.why == "voting" and visitor.voted:
+        return [*role_offers, _received(visitor)]
+    if stage.why == "voting" and not visitor.on_web:
+        return [*role_offers, AT_COUNTER]
+    if stage.why == "screening":
+        return [*role_offers, SECOND]
+    if stage.at == BEFORE and stage.why in _NOTICE_OVER:
+        return [*role_offers, READ_RULES]
+    may_vote = stage.why == "voting" and visitor.on_roll
     return [
-        *found,
-        *_EVERYBODY.get(standing.at, ()),
-        *((CAST,) if may_vote else _VOTING.get(standing.why, ())),
-        *_STARTING.get(standing.why, ()),
+        *role_offers,
+        *_EVERYBODY.get(stage.at, ()),
+        *((CAST,) if may_vote else _VOTING.get(stage.why, ())),
+        *_STARTING.get(stage.why, ()),
     ]
 
 
-def _received(who: Visitor) -> Offer:
+def _received(visitor: Visitor) -> Offer:
     """Return the "ballot received" message, adjusted for household and offline voting."""
-    offer = HOUSEHOLD_VOTED if who.household else VOTED
-    return offer if who.on_web else replace(offer, text=N_("结果在截止后公布。"), label=RESULT.label)
+    offer = HOUSEHOLD_VOTED if visitor.household else VOTED
+    return offer if visitor.on_web else replace(offer, text=N_("结果在截止后公布。"), label=RESULT.label)

@@ -26,7 +26,7 @@ def search_any(
     """
     if not ways:
         return []
-    each = []
+    subqueries = []
     for terms in ways:  # limit each alternative separately: a common word matches thousands
         query = _holding(terms).join(SearchEntry, SearchEntry.id == SearchTerm.entry_id)
         if kinds:
@@ -37,9 +37,9 @@ def search_any(
             query = query.where(SearchTerm.entry_id < before)
         if but:
             query = query.where(SearchTerm.entry_id.not_in(but))
-        each.append(select(query.order_by(SearchTerm.entry_id.desc()).limit(limit).subquery()))
-    found = select(SearchEntry).where(SearchEntry.id.in_(union_all(*each)))
-    return db.session.scalars(found.order_by(SearchEntry.id.desc()).limit(limit)).all()
+        subqueries.append(select(query.order_by(SearchTerm.entry_id.desc()).limit(limit).subquery()))
+    matches = select(SearchEntry).where(SearchEntry.id.in_(union_all(*subqueries)))
+    return db.session.scalars(matches.order_by(SearchEntry.id.desc()).limit(limit)).all()
 
 
 def search_closest(terms: Sequence[str], kinds: Collection[str], limit: int) -> Sequence[SearchEntry]:
@@ -61,8 +61,10 @@ def _holding(terms: Sequence[str]) -> Select[int]:
     first, *others = sorted(terms, key=len, reverse=True)
     query = select(SearchTerm.entry_id).where(SearchTerm.term == first)
     for term in others:
-        also = aliased(SearchTerm)
-        query = query.where(exists().where(also.term == term, also.entry_id == SearchTerm.entry_id))
+        other_term = aliased(SearchTerm)
+        query = query.where(
+            exists().where(other_term.term == term, other_term.entry_id == SearchTerm.entry_id)
+        )
     return query
 
 

@@ -65,11 +65,16 @@ def ways(typed: str) -> list[list[str]]:
     plain = to_simplified(normalize_width(typed))
     # As typed too: earlier releases indexed traditional characters unconverted.
     questions = [*list_numeral_spellings(extract_topic(typed) or plain), plain, typed]
-    for words in SAME:
-        said = max((word for word in words if word in plain), key=len, default="")
-        if said:
-            questions += [one.replace(said, other) for one in questions for other in words if other != said]
-    return [terms for one in dict.fromkeys(questions) if (terms := asked(one))][:MOST_WAYS]
+    for synonyms in SAME:
+        matched_word = max((word for word in synonyms if word in plain), key=len, default="")
+        if matched_word:
+            questions += [
+                question.replace(matched_word, other)
+                for question in questions
+                for other in synonyms
+                if other != matched_word
+            ]
+    return [terms for question in dict.fromkeys(questions) if (terms := asked(question))][:MOST_WAYS]
 
 
 def extract_topic(typed: str) -> str:
@@ -83,8 +88,8 @@ def nearly(typed: str) -> list[list[str]]:
     plain = "".join(to_simplified(typed).split())[:MOST_ASKED]
     if len(plain) < SHORTEST or any(character.isascii() for character in plain):
         return []  # dropping a digit would give a different number
-    left = [asked(f"{plain[:at]} {plain[at + 1 :]}") for at in range(len(plain))]
-    return [terms for terms in left if any(len(term) > 1 for term in terms)]
+    variants = [asked(f"{plain[:index]} {plain[index + 1 :]}") for index in range(len(plain))]
+    return [terms for terms in variants if any(len(term) > 1 for term in terms)]
 
 
 def asked(typed: str) -> list[str]:

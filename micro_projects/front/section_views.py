@@ -35,18 +35,22 @@ def list_votes(place: str) -> str:
     _sessions, rounds = queries.meetings(community.path, at)
     votes = [
         {
-            "round": one,
-            "cycle": years[one.cycle_id].cycle,
-            "title": round_pages.title_of(one),
-            "state": round_pages.state_of(one),
-            "closes": get_closing_time(one, at),
-            "is_open": one.state == "open" and one.resolve_by == "residents" and at < one.closes_at,
+            "round": voting_round,
+            "cycle": years[voting_round.cycle_id].cycle,
+            "title": round_pages.title_of(voting_round),
+            "state": round_pages.state_of(voting_round),
+            "closes": get_closing_time(voting_round, at),
+            "is_open": voting_round.state == "open"
+            and voting_round.resolve_by == "residents"
+            and at < voting_round.closes_at,
         }
-        for one in reversed(rounds)
-        if one.cycle_id in years
+        for voting_round in reversed(rounds)
+        if voting_round.cycle_id in years
     ]
-    held = {one.cycle_id for one in rounds}
-    planned = [year for year in years.values() if year.cycle.state == "open" and year.cycle.id not in held]
+    voted_cycle_ids = {voting_round.cycle_id for voting_round in rounds}
+    planned = [
+        year for year in years.values() if year.cycle.state == "open" and year.cycle.id not in voted_cycle_ids
+    ]
     return render_template("front/votes.html", place=community, votes=votes, planned=planned)
 
 

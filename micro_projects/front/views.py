@@ -26,12 +26,12 @@ YEAR = 365 * 24 * 3600
 @allow("front.read")
 def home() -> Any:
     """Show the home page, or its simplified version in large-print mode (长辈版)."""
-    who = get_actor_or_none()
-    preferred = current_community.find_preferred(who)
+    actor = get_actor_or_none()
+    preferred = current_community.find_preferred(actor)
     if request.cookies.get(SIZE_COOKIE) == "large":
-        template, context = "front/easy.html", easy.home(who, now(), preferred)
+        template, context = "front/easy.html", easy.home(actor, now(), preferred)
     else:
-        template, context = "front/home.html", pages.home(who, now(), preferred)
+        template, context = "front/home.html", pages.home(actor, now(), preferred)
     if context["first"] and not preferred:
         current_community.mark_visited(context["first"].place)
     return render_template(template, **context)
@@ -41,25 +41,25 @@ def home() -> Any:
 @allow("front.read")
 def community(place: str) -> Any:
     """Show a community's page: its current cycle, running notices and role holders."""
-    found = places.community(place)
-    return render_template("front/community.html", **pages.community(found, get_actor_or_none(), now()))
+    area = places.community(place)
+    return render_template("front/community.html", **pages.community(area, get_actor_or_none(), now()))
 
 
 @bp.get("/c/<place>/<cycle:year>")
 @allow("front.read")
 def cycle(place: str, year: Slug) -> Any:
     """Show a cycle's page: stages and dates, rules, budget and links."""
-    found = places.community(place)
-    return render_template("front/cycle.html", **pages.cycle(found, year, get_actor_or_none(), now()))
+    area = places.community(place)
+    return render_template("front/cycle.html", **pages.cycle(area, year, get_actor_or_none(), now()))
 
 
 @bp.get("/c/<place>/<cycle:year>/proof")
 @allow("front.read")
 def cycle_proof(place: str, year: Slug) -> Any:
     """Show the hash of a cycle's rules and links to its evidence, for independent verification."""
-    found = places.community(place)
-    own = cycles.cycle(place, year)
-    return render_template("front/proof.html", place=found, cycle=own)
+    area = places.community(place)
+    selected_cycle = cycles.cycle(place, year)
+    return render_template("front/proof.html", place=area, cycle=selected_cycle)
 
 
 @bp.get("/desk")
@@ -102,11 +102,11 @@ def readyz() -> Any:
     """Respond 200 if the database works, a district exists and the scheduler is running; otherwise 503 with the
     reason.
     """
-    why = queries.unready(current_app.extensions["unready"])
-    if not why and not is_founded():
-        why = UNFOUNDED
-    said = f"not ready: {why}" if why else "ready"
-    return Response(f"{said}\n", 503 if why else 200, mimetype="text/plain")
+    reason = queries.unready(current_app.extensions["unready"])
+    if not reason and not is_founded():
+        reason = UNFOUNDED
+    body = f"not ready: {reason}" if reason else "ready"
+    return Response(f"{body}\n", 503 if reason else 200, mimetype="text/plain")
 
 
 @bp.get("/robots.txt")

@@ -41,7 +41,7 @@ class Actor:
 
     def __post_init__(self) -> None:
         """Derive the set of role names from `holdings`."""
-        object.__setattr__(self, "roles", frozenset(h.role for h in self.holdings))
+        object.__setattr__(self, "roles", frozenset(holding.role for holding in self.holdings))
 
     @property
     def id(self) -> int:
@@ -60,23 +60,23 @@ class Actor:
         """Return whether the actor has any of `roles` in any area, including roles suspended for lack of two-step
         verification.
         """
-        return any(h.role in roles for h in self.bound_by)
+        return any(holding.role in roles for holding in self.bound_by)
 
     def holds(self, roles: frozenset[str], path: str) -> bool:
         """Return whether the actor holds any of `roles` in the area at `path` or above it."""
-        return any(h.role in roles and path.startswith(h.path) for h in self.holdings)
+        return any(holding.role in roles and path.startswith(holding.path) for holding in self.holdings)
 
     def roles_in(self, path: str) -> set[str]:
         """Return the roles the actor holds in the area at `path` or above it."""
-        return {h.role for h in self.holdings if path.startswith(h.path)}
+        return {holding.role for holding in self.holdings if path.startswith(holding.path)}
 
     def paths(self, *roles: str) -> list[str]:
         """Return the paths of the areas in which the actor holds any of `roles`."""
-        return [h.path for h in self.holdings if h.role in roles]
+        return [holding.path for holding in self.holdings if holding.role in roles]
 
     def roll_entry(self, place_id: int) -> int | None:
         """Return the id of the person's entry on the roll of the community `place_id`, or None."""
-        return next((r.entry_id for r in self.rolls if r.place_id == place_id), None)
+        return next((roll.entry_id for roll in self.rolls if roll.place_id == place_id), None)
 
 
 UNREAD = "unread"

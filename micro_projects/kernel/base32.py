@@ -18,13 +18,13 @@ _HYPHENS = str.maketrans("", "", "-‐‑–—－_.·")  # separators that keyb
 
 def written(number: int, length: int) -> str:
     """Encode the low bits of `number` as exactly `length` base32 characters."""
-    return "".join(ALPHABET[number >> (5 * at) & 31] for at in reversed(range(length)))
+    return "".join(ALPHABET[number >> (5 * position) & 31] for position in reversed(range(length)))
 
 
 def normalize_code(typed: str) -> str:
     """Return a typed code in canonical form: upper-case ASCII without separators, with I and L as 1 and O as 0."""
-    half = "".join(chr(ord(c) - 0xFEE0) if "！" <= c <= "～" else c for c in typed)
-    return "".join(half.split()).translate(_HYPHENS).upper().translate(_READ_AS)
+    half_width = "".join(chr(ord(char) - 0xFEE0) if "！" <= char <= "～" else char for char in typed)
+    return "".join(half_width.split()).translate(_HYPHENS).upper().translate(_READ_AS)
 
 
 def grouped(code: str, size: int) -> str:

@@ -43,5 +43,5 @@ def ordinal_to_slug(ordinal: int) -> Slug:
 
 def find_batch(code: str) -> int:
     """Return the batch named in a code such as ``FT-LH-2026B2-001`` or a bundle's scope such as ``FT-LH/2026B2``."""
-    found = re.search(f"[-/]({LATER_BATCH})(?:-|$)", code)
-    return split_slug(found[1])[1] if found else 1
+    match = re.search(f"[-/]({LATER_BATCH})(?:-|$)", code)
+    return split_slug(match[1])[1] if match else 1

@@ -42,8 +42,8 @@ def load(data: bytes) -> Value:
         value: Value = json.loads(data.decode(), object_pairs_hook=_distinct)
     except NotCanonical:
         raise
-    except (ValueError, RecursionError) as mistake:
-        raise NotCanonical(f"not JSON: {type(mistake).__name__}") from None
+    except (ValueError, RecursionError) as error:
+        raise NotCanonical(f"not JSON: {type(error).__name__}") from None
     if dump(value) != data:
         raise NotCanonical("the bytes are not the canonical form of what they say")
     return value
@@ -76,28 +76,28 @@ def _fits(data: bytes) -> None:
         raise NotCanonical(f"an entry of {len(data)} bytes; at most {ENTRY_BYTES}")
 
 
-def _check(value: object, where: str, depth: int) -> None:
-    """Raise `NotCanonical`, naming the path `where`, unless `value` can be canonical JSON: no floats, huge
+def _check(value: object, path: str, depth: int) -> None:
+    """Raise `NotCanonical`, naming the path `path`, unless `value` can be canonical JSON: no floats, huge
     integers, non-NFC text, non-ASCII keys or deep nesting.
     """
     if depth >= DEEPEST and isinstance(value, list | dict):
-        raise NotCanonical(f"{where[:80]}…: nested deeper than {DEEPEST}")
+        raise NotCanonical(f"{path[:80]}…: nested deeper than {DEEPEST}")
     if isinstance(value, list):
         if {*map(type, value)} == {str} and "".join(
             value
         ).isascii():  # fast path for lists of tens of thousands of codes
             return
-        for place, item in enumerate(value):
+        for index, item in enumerate(value):
             if not _is_ascii(item):
-                _check(item, f"{where}[{place}]", depth + 1)
+                _check(item, f"{path}[{index}]", depth + 1)
     elif isinstance(value, dict):
         for key, item in value.items():
             if not (isinstance(key, str) and key.isascii()):
-                raise NotCanonical(f"{where}: a key that is not an ASCII string")
+                raise NotCanonical(f"{path}: a key that is not an ASCII string")
             if not _is_ascii(item):
-                _check(item, f"{where}.{key}", depth + 1)
+                _check(item, f"{path}.{key}", depth + 1)
     else:
-        _check_plain(value, where)
+        _check_plain(value, path)
 
 
 def _is_ascii(value: object) -> bool:
@@ -105,34 +105,34 @@ def _is_ascii(value: object) -> bool:
     return isinstance(value, str) and value.isascii()
 
 
-def _check_plain(value: object, where: str) -> None:
+def _check_plain(value: object, path: str) -> None:
     """Raise `NotCanonical` unless a scalar is allowed in canonical JSON: an NFC string, an integer of at most 53
     bits, a boolean or None.
     """
     if isinstance(value, str):
-        _check_string(value, where)
+        _check_string(value, path)
     elif isinstance(value, int):  # includes bool
         if abs(value) > LARGEST_INT:
-            raise NotCanonical(f"{where}: a whole number past 2^53-1")
+            raise NotCanonical(f"{path}: a whole number past 2^53-1")
     elif value is not None:
-        raise NotCanonical(f"{where}: {type(value).__name__} is outside the profile")
+        raise NotCanonical(f"{path}: {type(value).__name__} is outside the profile")
 
 
-def _check_string(value: str, where: str) -> None:
+def _check_string(value: str, path: str) -> None:
     """Raise `NotCanonical` unless a string is NFC and has no lone surrogates."""
     # Lone surrogates cannot be encoded in UTF-8. Text is normalised on input (kernel.text), never here, so
     # that the hash covers exactly what was stored.
     if _SURROGATE.search(value):
-        raise NotCanonical(f"{where}: half a surrogate pair")
+        raise NotCanonical(f"{path}: half a surrogate pair")
     if not is_normalized("NFC", value):
-        raise NotCanonical(f"{where}: a string that is not NFC")
+        raise NotCanonical(f"{path}: a string that is not NFC")
 
 
 def _distinct(pairs: Iterable[tuple[str, Value]]) -> dict[str, Value]:
     """Build a JSON object's dict, raising `NotCanonical` for a duplicate key."""
-    made: dict[str, Value] = {}
+    result: dict[str, Value] = {}
     for key, value in pairs:
-        if key in made:
+        if key in result:
             raise NotCanonical("a key given twice")
-        made[key] = value
-    return made
+        result[key] = value
+    return result

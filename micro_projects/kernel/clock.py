@@ -75,12 +75,12 @@ class KeptClock:
     def offset(self) -> timedelta:
         """Return the offset from the system clock, rereading the file if it has changed."""
         try:
-            found = self.file.stat()
+            stat = self.file.stat()
         except (FileNotFoundError, NotADirectoryError, PermissionError):  # `init` needs no usable HOME
             return timedelta()
-        written = (found.st_ino, found.st_mtime_ns)
-        if written != self._read[0]:
-            self._read = (written, timedelta(seconds=float(self.file.read_text(encoding="utf-8"))))
+        file_version = (stat.st_ino, stat.st_mtime_ns)
+        if file_version != self._read[0]:
+            self._read = (file_version, timedelta(seconds=float(self.file.read_text(encoding="utf-8"))))
         return self._read[1]
 
     def now(self) -> datetime:

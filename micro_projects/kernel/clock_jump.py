@@ -40,10 +40,10 @@ def leap(before: Noted, now: Noted) -> timedelta:
 
     Across a reboot, only backward jumps are detected.
     """
-    went = now.at - before.at
+    elapsed = now.at - before.at
     if before.boot == now.boot and now.counted >= before.counted:
-        return timedelta(seconds=went - (now.counted - before.counted))
-    return timedelta(seconds=min(went, 0))
+        return timedelta(seconds=elapsed - (now.counted - before.counted))
+    return timedelta(seconds=min(elapsed, 0))
 
 
 def is_synchronised() -> bool:
@@ -71,16 +71,16 @@ class Steady:
         before = self._read()
         if before is None:
             return None
-        by = leap(before, _noted(now))
-        return by if abs(by) > MOST and not self._synchronised() else None
+        jump = leap(before, _noted(now))
+        return jump if abs(jump) > MOST and not self._synchronised() else None
 
     def note(self, now: datetime) -> None:
         """Record the current wall and monotonic times as the trusted baseline for detecting clock jumps: on a
         scheduler pass, or when an operator confirms the time.
         """
-        beside = self._file.with_name(f"{self._file.name}.{os.getpid()}")
-        beside.write_text(" ".join(map(str, _noted(now))), encoding="utf-8")
-        beside.replace(self._file)
+        temp_file = self._file.with_name(f"{self._file.name}.{os.getpid()}")
+        temp_file.write_text(" ".join(map(str, _noted(now))), encoding="utf-8")
+        temp_file.replace(self._file)
 
     def _read(self) -> Noted | None:
         """Return the last recorded readings, or None if there are none."""

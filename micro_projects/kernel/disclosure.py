@@ -69,10 +69,10 @@ class Codes:
 
         Raises `ValueError` if a code already has a different label.
         """
-        known = self._words.setdefault(key, {})
-        for code, word in table.items():
-            if known.setdefault(code, word) != word:
-                raise ValueError(f"{key}: {code} is called {known[code]} and {word}")
+        labels = self._words.setdefault(key, {})
+        for code, label in table.items():
+            if labels.setdefault(code, label) != label:
+                raise ValueError(f"{key}: {code} is called {labels[code]} and {label}")
 
     def word(self, key: str, code: str, kind: str = "") -> str | None:
         """Return the label's message id for a code under the fact `key` in a disclosure of `kind`, or None."""
@@ -85,7 +85,7 @@ class Codes:
 
     def __iter__(self) -> Iterator[tuple[str, str, str]]:
         """Yield the key, code and message id of every registered code."""
-        return ((key, code, word) for key, table in self._words.items() for code, word in table.items())
+        return ((key, code, label) for key, table in self._words.items() for code, label in table.items())
 
 
 disclosure_codes = Codes()

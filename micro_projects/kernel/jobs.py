@@ -74,5 +74,5 @@ def pause() -> None:
 
     Does nothing elsewhere.
     """
-    if (other := meanwhile.get()) is not None:
-        other()
+    if (run_other_jobs := meanwhile.get()) is not None:
+        run_other_jobs()

@@ -43,5 +43,5 @@ class KeyPairs:
 
     def left_behind(self, running: set[bytes]) -> list[Path]:
         """Return the key files not belonging to a public key in `running`, left by a rollback or a crash."""
-        kept = {self.path(public_key) for public_key in running}
-        return [file for file in sorted(self.folder.glob("*.key*")) if file not in kept]
+        paths_in_use = {self.path(public_key) for public_key in running}
+        return [file for file in sorted(self.folder.glob("*.key*")) if file not in paths_in_use]

@@ -41,12 +41,12 @@ def population_hash(codes: Iterable[str]) -> bytes:
 
     Raises `ValueError` if the list is empty, has a duplicate or has a code that is not NFC.
     """
-    listed = sorted(codes)
-    if not listed:
+    code_list = sorted(codes)
+    if not code_list:
         raise ValueError("a lot over nobody")
-    if len(set(listed)) != len(listed):
+    if len(set(code_list)) != len(code_list):
         raise ValueError("a code appears twice in the population")
-    return canonical.sha256_of(list(listed))
+    return canonical.sha256_of(list(code_list))
 
 
 def seed_of(population: bytes, log_root: bytes, number: str) -> bytes:
@@ -75,10 +75,10 @@ def draw(codes: Iterable[str], log_root: bytes, number: str) -> Draw:
     Raises `Refused` (422) if `number` is not digits, and `ValueError` for empty or duplicate codes or a malformed
     root.
     """
-    listed = list(codes)
-    population = population_hash(listed)
+    code_list = list(codes)
+    population = population_hash(code_list)
     seed = seed_of(population, log_root, number)
-    return Draw(population, log_root, number, seed, order_of(seed, listed))
+    return Draw(population, log_root, number, seed, order_of(seed, code_list))
 
 
 def redraw(disclosed: Draw, codes: Iterable[str]) -> bool:

@@ -47,8 +47,8 @@ class Money:
         match = _FORM.fullmatch(typed.strip().translate(_HALF_WIDTH))
         if not match:
             raise Refused(NOT_MONEY, typed=typed[:40])
-        whole, _, part, unit = match.groups(default="")
-        fen = Fraction(f"{re.sub('[, ]', '', whole)}.{part or 0}") * 100 * _TIMES[unit]
+        integer_part, _, decimals, unit = match.groups(default="")
+        fen = Fraction(f"{re.sub('[, ]', '', integer_part)}.{decimals or 0}") * 100 * _TIMES[unit]
         if fen.denominator != 1 or fen >= 10**14:
             raise Refused(NOT_MONEY, typed=typed[:40])
         return cls(fen.numerator)
@@ -61,7 +61,7 @@ class Money:
     @classmethod
     def sum(cls, amounts: Iterable[Money]) -> Money:
         """Return the total of `amounts`; zero if there are none."""
-        return cls(sum(a.fen for a in amounts))
+        return cls(sum(amount.fen for amount in amounts))
 
     def __add__(self, other: Money) -> Money:
         """Return the sum of two amounts of money."""

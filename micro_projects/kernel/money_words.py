@@ -13,14 +13,14 @@ def in_words(amount: Money) -> str:
     """Return an amount in Chinese financial numerals, such as ``壹万贰仟元伍角整``."""
     yuan, fen = divmod(amount.fen, 100)
     jiao, rest = divmod(fen, 10)
-    said = f"{_whole(yuan)}元" if yuan else ""  # zh only
+    text = f"{_whole(yuan)}元" if yuan else ""  # zh only
     if jiao:
-        said += f"{_DIGITS[jiao]}角"  # zh only
+        text += f"{_DIGITS[jiao]}角"  # zh only
     elif rest and yuan:
-        said += _DIGITS[0]
+        text += _DIGITS[0]
     if rest:
-        return f"{said}{_DIGITS[rest]}分"  # zh only
-    return f"{said or '零元'}整"  # zh only
+        return f"{text}{_DIGITS[rest]}分"  # zh only
+    return f"{text or '零元'}整"  # zh only
 
 
 def _whole(number: int) -> str:
@@ -29,23 +29,23 @@ def _whole(number: int) -> str:
     while number:
         number, group = divmod(number, 10_000)
         groups.append(group)
-    said = ""
+    text = ""
     for place in range(len(groups) - 1, -1, -1):
         group = groups[place]
         if not group:
             continue
-        if said and (group < 1000 or not groups[place + 1]):
-            said += _DIGITS[0]
-        said += _group(group) + _GROUPS[place]
-    return said
+        if text and (group < 1000 or not groups[place + 1]):
+            text += _DIGITS[0]
+        text += _group(group) + _GROUPS[place]
+    return text
 
 
 def _group(number: int) -> str:
     """Return a number below 10,000 in Chinese financial numerals."""
-    said, skipped = "", False
+    text, skipped = "", False
     for place in range(3, -1, -1):
         digit = number // 10**place % 10
         if digit:
-            said += (_DIGITS[0] if skipped and said else "") + _DIGITS[digit] + _PLACES[place]
+            text += (_DIGITS[0] if skipped and text else "") + _DIGITS[digit] + _PLACES[place]
         skipped = not digit
-    return said
+    return text

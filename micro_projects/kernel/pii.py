@@ -33,8 +33,8 @@ def bare(text: str) -> str:
 
 def numbers(text: str) -> list[str]:
     """Return the distinct mobile and national ID numbers in the text, even if split by spaces or dashes."""
-    found = _NUMBERS.findall(normalize("NFKC", text)) + _NUMBERS.findall(bare(text))
-    return list(dict.fromkeys(map(bare, found)))
+    matches = _NUMBERS.findall(normalize("NFKC", text)) + _NUMBERS.findall(bare(text))
+    return list(dict.fromkeys(map(bare, matches)))
 
 
 def without_identity(text: str) -> str:
@@ -42,11 +42,13 @@ def without_identity(text: str) -> str:
 
     Longer numbers, such as bank accounts, are unchanged.
     """
-    return _FIGURE.sub(lambda one: "……" if RESIDENT_ID.fullmatch(bare(one[0]).upper()) else one[0], text)
+    return _FIGURE.sub(
+        lambda match: "……" if RESIDENT_ID.fullmatch(bare(match[0]).upper()) else match[0], text
+    )
 
 
 def require_no_personal_numbers(*texts: str) -> None:
     """Raise `Refused` (422) if any of the texts contains a mobile or national ID number."""
     for text in texts:
-        found = numbers(text)
-        require(not found, HAS_CONTACT, number=f"{found[0][:3]}…{found[0][-2:]}" if found else "")
+        matches = numbers(text)
+        require(not matches, HAS_CONTACT, number=f"{matches[0][:3]}…{matches[0][-2:]}" if matches else "")

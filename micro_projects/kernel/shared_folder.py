@@ -23,7 +23,7 @@ def check_start(shared: str, home: Path) -> None:
     """Raise `OSError` if starting would generate new keys although this server has, or has seen, the district's
     keys elsewhere.
     """
-    keys, own = Path(shared or home, "keys"), home / "keys"
+    keys, local_keys = Path(shared or home, "keys"), home / "keys"
     if keys.is_dir():
         return
     for mark in sorted(home.glob("shared_seen_*")):
@@ -32,10 +32,10 @@ def check_start(shared: str, home: Path) -> None:
             f"there is no folder {keys}: give MICRO_PROJECTS_SHARED as it was, and mount it. "
             f"If the keys are lost for good, remove {mark}",
         )
-    if shared and any(own.glob("*")):
+    if shared and any(local_keys.glob("*")):
         raise OSError(
             errno.EIO,
-            f"MICRO_PROJECTS_SHARED has no folder keys; move {own} into {shared}, and withheld.jsonl if there is one",
+            f"MICRO_PROJECTS_SHARED has no folder keys; move {local_keys} into {shared}, and withheld.jsonl if there is one",
         )
 
 

@@ -39,8 +39,8 @@ def _convert_numerals(number: str) -> str:
     """Rewrite Chinese or mixed numerals in digits. Raises `ValueError` unless they are one number."""
     import cn2an  # slow to import, and rarely needed
 
-    whole, point, _fraction = number.partition("点")
-    if not _NUMERAL.fullmatch(number) or _RANGE.search(whole):
+    integer_part, point, _fraction = number.partition("点")
+    if not _NUMERAL.fullmatch(number) or _RANGE.search(integer_part):
         raise ValueError(number)
     unit = "万" if point and number.endswith("万") else ""  # cn2an rejects 三点五万
     return f"{cn2an.cn2an(number.removesuffix(unit), 'smart')}{unit}"

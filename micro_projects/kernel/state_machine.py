@@ -58,28 +58,32 @@ class Machine:
         self.past = tuple(past)
         self.finals = frozenset(finals)
         self.start = self.steps[0].source
-        self.states = frozenset(s.source for s in self.steps) | frozenset(s.target for s in self.steps)
+        self.states = frozenset(transition.source for transition in self.steps) | frozenset(
+            transition.target for transition in self.steps
+        )
         self._sources: dict[str, dict[str, str]] = {}
-        for s in self.steps:
-            targets = self._sources.setdefault(s.act, {})
-            if targets.get(s.source, s.target) != s.target:
-                raise ValueError(f"{kind}: {s.act} from {s.source} has two targets")
-            targets[s.source] = s.target
-        faults = {what: sorted(states) for what, states in self._faults().items() if states}
+        for transition in self.steps:
+            targets = self._sources.setdefault(transition.act, {})
+            if targets.get(transition.source, transition.target) != transition.target:
+                raise ValueError(f"{kind}: {transition.act} from {transition.source} has two targets")
+            targets[transition.source] = transition.target
+        faults = {problem: sorted(states) for problem, states in self._faults().items() if states}
         if faults:
             raise ValueError(f"{kind}: {faults}")
 
     def _faults(self) -> dict[str, AbstractSet[str]]:
         """Return the invalid states (stuck, unreachable, never finishing), grouped by problem."""
-        forward = {(s.source, s.target) for s in self.steps}
+        forward = {(transition.source, transition.target) for transition in self.steps}
         backward = {(target, source) for source, target in forward}
-        left = {s.source for s in self.steps}
+        sources = {transition.source for transition in self.steps}
         return {
-            "stuck": self.states - self.finals - left,
+            "stuck": self.states - self.finals - sources,
             "finals nothing leads to": self.finals - self.states,
             "never reached": self.states - _reached({self.start}, forward),
             "going round for ever": self.states - _reached(self.finals, backward) if self.finals else set(),
-            "steps that nobody takes": {f"{s.source} {s.act}" for s in self.steps if not s.by},
+            "steps that nobody takes": {
+                f"{transition.source} {transition.act}" for transition in self.steps if not transition.by
+            },
         }
 
     def target(self, state: str, act: str) -> str:
@@ -97,14 +101,14 @@ class Machine:
 
     def pairs(self) -> Iterator[tuple[str, str]]:
         """Iterate over the allowed (source, target) pairs, for the database trigger."""
-        return iter(sorted({(s.source, s.target) for s in self.steps}))
+        return iter(sorted({(transition.source, transition.target) for transition in self.steps}))
 
 
 def _reached(starts: AbstractSet[str], edges: AbstractSet[tuple[str, str]]) -> set[str]:
     """Return the states reachable from `starts` along `edges`, including `starts`."""
     reached: set[str] = set()
-    ahead = set(starts)
-    while ahead:
-        reached |= ahead
-        ahead = {target for source, target in edges if source in ahead} - reached
+    frontier = set(starts)
+    while frontier:
+        reached |= frontier
+        frontier = {target for source, target in edges if source in frontier} - reached
     return reached

@@ -37,7 +37,7 @@ def normalize_width(typed: str) -> str:
     become 102.
     """
     parts = _BESIDE_DIGITS.split(typed)
-    return "".join(part if place % 2 else normalize("NFKC", part) for place, part in enumerate(parts))
+    return "".join(part if index % 2 else normalize("NFKC", part) for index, part in enumerate(parts))
 
 
 def clean_line(typed: str) -> str:
@@ -49,7 +49,7 @@ def clean_line(typed: str) -> str:
 
 def clean_paragraphs(typed: str) -> str:
     """Apply `clean_line` to each line, collapsing runs of blank lines and trimming them at both ends."""
-    lines = [_WORD_BULLET.sub("• ", clean_line(one)) for one in _BREAKS.sub("\n", typed).split("\n")]
+    lines = [_WORD_BULLET.sub("• ", clean_line(line)) for line in _BREAKS.sub("\n", typed).split("\n")]
     return re.sub(r"\n{3,}", "\n\n", "\n".join(lines)).strip("\n")
 
 
@@ -65,31 +65,31 @@ def adds_nothing(typed: str | None, *alike: str) -> bool:
 
 def _bare(typed: str) -> str:
     """Return only the text's letters and digits, case- and width-folded."""
-    return "".join(c for c in clean_line(normalize_width(typed)).casefold() if c.isalnum())
+    return "".join(char for char in clean_line(normalize_width(typed)).casefold() if char.isalnum())
 
 
-def _visible(typed: str) -> str:
+def _visible(text: str) -> str:
     """Remove invisible and reordering characters, preserving whitespace."""
-    kept: list[str] = []
-    for place, c in enumerate(typed):
-        if c.isspace():
-            kept.append(c)
-        elif c == _JOINER:
+    visible: list[str] = []
+    for index, char in enumerate(text):
+        if char.isspace():
+            visible.append(char)
+        elif char == _JOINER:
             # Keep the joiner only within emoji; elsewhere it would hide a difference.
-            if _is_picture(typed[place - 1 : place]) and _is_picture(typed[place + 1 : place + 2]):
-                kept.append(c)
-        elif _SELECTORS.match(c):
+            if _is_picture(text[index - 1 : index]) and _is_picture(text[index + 1 : index + 2]):
+                visible.append(char)
+        elif _SELECTORS.match(char):
             # One selector picks a glyph variant; a run of them can smuggle hidden text.
-            if kept and not kept[-1].isspace() and not _SELECTORS.match(kept[-1]):
-                kept.append(c)
-        elif category(c) not in ("Cc", "Cf", "Cs") and c not in _BLANKS:
-            kept.append(c)
-    return "".join(kept)
+            if visible and not visible[-1].isspace() and not _SELECTORS.match(visible[-1]):
+                visible.append(char)
+        elif category(char) not in ("Cc", "Cf", "Cs") and char not in _BLANKS:
+            visible.append(char)
+    return "".join(visible)
 
 
-def _is_picture(c: str) -> bool:
+def _is_picture(char: str) -> bool:
     """Return whether a character is an emoji, symbol or emoji selector."""
-    return c != "" and (category(c) in ("So", "Sk") or c == "\ufe0f")
+    return char != "" and (category(char) in ("So", "Sk") or char == "\ufe0f")
 
 
 _COMPOUND = frozenset(
@@ -112,7 +112,7 @@ def public_name(name: str) -> str:
 
     Compound surnames are preserved. There are always two stars, to hide the name's length.
     """
-    letters = "".join(c for c in clean_line(name) if is_letter(c))
+    letters = "".join(char for char in clean_line(name) if is_letter(char))
     for size in (4, 2):
         if letters[:size] in _COMPOUND and len(letters) > size:
             return f"{letters[:size]}**"
@@ -126,9 +126,9 @@ def is_masked(name: str) -> bool:
 
 def told_apart(names: Sequence[str], marks: Sequence[str]) -> list[str]:
     """Return the names, appending the corresponding mark to any that occur more than once: ``王伟（第3席）``."""
-    borne = Counter(names)
+    counts = Counter(names)
     return [
-        name if borne[name] == 1 else f"{name}（{mark}）" for name, mark in zip(names, marks, strict=True)
+        name if counts[name] == 1 else f"{name}（{mark}）" for name, mark in zip(names, marks, strict=True)
     ]
 
 

@@ -15,19 +15,19 @@ _parsing = threading.Lock()
 
 def made_once(make: Callable[[], T]) -> Callable[[], T]:
     """Cache a slow function without arguments; concurrent callers wait for the first instead of repeating the work."""
-    made: list[T] = []
-    making = threading.Lock()
+    cached: list[T] = []
+    lock = threading.Lock()
 
     @wraps(make)
-    def asked() -> T:
+    def get_cached() -> T:
         """Return the cached result, computing it under a lock on the first call."""
-        if not made:
-            with making:
-                if not made:
-                    made.append(make())
-        return made[0]
+        if not cached:
+            with lock:
+                if not cached:
+                    cached.append(make())
+        return cached[0]
 
-    return asked
+    return get_cached
 
 
 @contextmanager
@@ -37,10 +37,10 @@ def parsing() -> Iterator[None]:
     Threads can only switch there during garbage collection, so that is paused too (CPython issue 106905).
     """
     with _parsing:
-        if looking := gc.isenabled():  # leave it off if the caller turned it off
+        if gc_was_enabled := gc.isenabled():  # leave it off if the caller turned it off
             gc.disable()
         try:
             yield
         finally:
-            if looking:
+            if gc_was_enabled:
                 gc.enable()

@@ -47,11 +47,17 @@ def changes(old: str, new: str) -> list[Change]:
 
     Joining the `same` and `gone` spans gives `old`; joining `same` and `new` gives `new`.
     """
-    whole = list(_compared(_SENTENCE.split(old), _SENTENCE.split(new), _STEPS))
-    size = 1 + sum(len(a) + len(b) for a, b in whole if a != b)
+    sentence_pairs = list(_compared(_SENTENCE.split(old), _SENTENCE.split(new), _STEPS))
+    size = 1 + sum(
+        len(old_span) + len(new_span) for old_span, new_span in sentence_pairs if old_span != new_span
+    )
     pairs: list[_Pair] = []
-    for a, b in whole:
-        pairs += [(a, b)] if a == b else _within(a, b, _STEPS * (len(a) + len(b)) // size)
+    for old_span, new_span in sentence_pairs:
+        pairs += (
+            [(old_span, new_span)]
+            if old_span == new_span
+            else _within(old_span, new_span, _STEPS * (len(old_span) + len(new_span)) // size)
+        )
     return list(_told(pairs))
 
 
@@ -59,33 +65,37 @@ def words(text: str) -> list[str]:
     """Split text into diff tokens, which concatenate to the original."""
     import rjieba  # imported lazily because its dictionary is slow to load
 
-    found: list[str] = []
+    tokens: list[str] = []
     for match in _TOKEN.finditer(text):
         if match["cjk"] is None:
-            found.append(match[0])
+            tokens.append(match[0])
             continue
-        for n, run in enumerate(_NUMERAL.split(match[0])):
+        for index, run in enumerate(_NUMERAL.split(match[0])):
             if run:
-                found += [run] if n % 2 else rjieba.cut(run)
-    return found
+                tokens += [run] if index % 2 else rjieba.cut(run)
+    return tokens
 
 
 def _told(pairs: Iterable[_Pair]) -> Iterator[Change]:
     """Convert a text diff's (old, new) span pairs to unchanged, deleted and inserted spans, merging neighbours and
     dropping empty ones.
     """
-    for out, put in _stretches(pairs):
-        shown: list[tuple[Kind, str]] = [("same", out)] if out == put else [("gone", out), ("new", put)]
-        yield from (Change(kind, text) for kind, text in shown if text)
+    for old_span, new_span in _stretches(pairs):
+        spans: list[tuple[Kind, str]] = (
+            [("same", old_span)] if old_span == new_span else [("gone", old_span), ("new", new_span)]
+        )
+        yield from (Change(kind, text) for kind, text in spans if text)
 
 
 def _stretches(pairs: Iterable[_Pair]) -> Iterator[_Pair]:
     """Yield a text diff's (old, new) span pairs, with adjacent unchanged pairs merged, and adjacent changed ones
     too.
     """
-    for _, group in groupby((p for p in pairs if any(p)), key=lambda pair: pair[0] == pair[1]):
+    for _, group in groupby(
+        (span_pair for span_pair in pairs if any(span_pair)), key=lambda pair: pair[0] == pair[1]
+    ):
         stretch = list(group)
-        yield "".join(a for a, _ in stretch), "".join(b for _, b in stretch)
+        yield "".join(old_span for old_span, _ in stretch), "".join(new_span for _, new_span in stretch)
 
 
 def _within(old: str, new: str, steps: int) -> list[_Pair]:
@@ -94,27 +104,27 @@ def _within(old: str, new: str, steps: int) -> list[_Pair]:
         return [(old, new)]
     pieces = words(old), words(new)
     pairs = list(_compared(*pieces, steps))
-    kept = sum(len(words(a)) for a, b in pairs if a == b)
-    return _drawn_together(pairs) if kept >= _ALIKE * min(map(len, pieces)) else [(old, new)]
+    shared_count = sum(len(words(old_span)) for old_span, new_span in pairs if old_span == new_span)
+    return _drawn_together(pairs) if shared_count >= _ALIKE * min(map(len, pieces)) else [(old, new)]
 
 
 def _drawn_together(pairs: Iterable[_Pair]) -> list[_Pair]:
     """Merge tiny unchanged spans into the changes around them; pure insertions or deletions stay separate."""
     folded: list[_Pair] = []
-    for a, b in _stretches(pairs):
-        if len(folded) > 1 and a != b and folded[-1][0] == folded[-1][1]:
+    for old_span, new_span in _stretches(pairs):
+        if len(folded) > 1 and old_span != new_span and folded[-1][0] == folded[-1][1]:
             (before_a, before_b), (island, _) = folded[-2], folded[-1]
-            sides = min(max(len(before_a), len(before_b)), max(len(a), len(b)))
+            sides = min(max(len(before_a), len(before_b)), max(len(old_span), len(new_span)))
             size = len(island.strip(" \t"))
             if (
                 "\n" not in island
-                and (before_a or a)
-                and (before_b or b)
+                and (before_a or old_span)
+                and (before_b or new_span)
                 and (size <= 1 or size <= min(_ISLAND, sides))
             ):
-                folded[-2:] = [(before_a + island + a, before_b + island + b)]
+                folded[-2:] = [(before_a + island + old_span, before_b + island + new_span)]
                 continue
-        folded.append((a, b))
+        folded.append((old_span, new_span))
     return folded
 
 
@@ -133,13 +143,13 @@ def _compared(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_P
 
 def _middle(old: Sequence[str], new: Sequence[str], steps: int) -> Iterator[_Pair]:
     """Yield (old, new) spans for two token sequences whose common ends were trimmed."""
-    a = b = 0
+    old_index = new_index = 0
     for x, y in [*_kept(old, new, steps), (len(old), len(new))]:
-        if (x, y) != (a, b):
-            yield "".join(old[a:x]), "".join(new[b:y])
+        if (x, y) != (old_index, new_index):
+            yield "".join(old[old_index:x]), "".join(new[new_index:y])
         if x < len(old) and y < len(new):
             yield old[x], new[y]
-        a, b = x + 1, y + 1
+        old_index, new_index = x + 1, y + 1
 
 
 def _kept(old: Sequence[str], new: Sequence[str], steps: int) -> list[tuple[int, int]]:
@@ -166,14 +176,14 @@ def _back(trail: list[dict[int, int]], end: tuple[int, int]) -> list[tuple[int, 
     """Backtrack through the `trail` of a Myers diff search from `end`, and return the (old index, new index) pairs
     of the matching tokens in order.
     """
-    kept: list[tuple[int, int]] = []
+    matches: list[tuple[int, int]] = []
     x, k = end
     for depth in range(len(trail), 0, -1):
         reach = trail[depth - 1]
         down = k == -depth or (k != depth and reach[k - 1] < reach[k + 1])
         before = k + 1 if down else k - 1
         start = reach[before] if down else reach[before] + 1
-        kept += [(at, at - k) for at in range(x - 1, start - 1, -1)]
+        matches += [(at, at - k) for at in range(x - 1, start - 1, -1)]
         x, k = reach[before], before
-    kept += [(at, at - k) for at in range(x - 1, -1, -1)]
-    return kept[::-1]
+    matches += [(at, at - k) for at in range(x - 1, -1, -1)]
+    return matches[::-1]

@@ -39,7 +39,9 @@ class JsonFormatter(logging.Formatter):
         if record.exc_info and record.exc_info[0]:
             kind, _error, stack = record.exc_info
             line["exception"] = f"{kind.__module__}.{kind.__qualname__}"
-            line["stack"] = [f"{at.filename}:{at.lineno} {at.name}" for at in traceback.extract_tb(stack)]
+            line["stack"] = [
+                f"{frame.filename}:{frame.lineno} {frame.name}" for frame in traceback.extract_tb(stack)
+            ]
         return json.dumps(line)
 
 

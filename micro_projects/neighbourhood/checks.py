@@ -17,15 +17,24 @@ CHECK = "9 three people"
 def solved_by_reporter() -> Iterator[Finding]:
     """Yield a finding for each solved service request that no reporter confirmed after its last answer."""
     answer, other = aliased(MatterTurn), aliased(Matter)
-    later = exists().where(answer.matter_id == Matter.id, answer.act == "answer", answer.id > MatterTurn.id)
-    theirs = exists().where(
+    answered_later = exists().where(
+        answer.matter_id == Matter.id, answer.act == "answer", answer.id > MatterTurn.id
+    )
+    by_reporter = exists().where(
         (other.id == Matter.id) | (other.joined_id == Matter.id), other.reporter_id == MatterTurn.by_id
     )
-    later, theirs = later.correlate(Matter, MatterTurn), theirs.correlate(Matter, MatterTurn)
-    confirmed = exists().where(MatterTurn.matter_id == Matter.id, MatterTurn.act == "confirm", theirs, ~later)
+    answered_later, by_reporter = (
+        answered_later.correlate(Matter, MatterTurn),
+        by_reporter.correlate(Matter, MatterTurn),
+    )
+    confirmed = exists().where(
+        MatterTurn.matter_id == Matter.id, MatterTurn.act == "confirm", by_reporter, ~answered_later
+    )
     query = select(Matter).where(Matter.state.in_(("solved", "closed")), ~confirmed)
-    for matter in db.session.scalars(query):
-        yield Finding(CHECK, f"matter {matter.code}: counts as solved, but who reported it did not say so")
+    for service_request in db.session.scalars(query):
+        yield Finding(
+            CHECK, f"matter {service_request.code}: counts as solved, but who reported it did not say so"
+        )
 
 
 CHECKS = (solved_by_reporter,)

@@ -40,14 +40,23 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return the actor's neighbourhood task list items."""
     if actor.person_id is None:
         return []
-    offices = [(h.role, h.path) for h in actor.holdings]
-    rows = [(ANSWER[m.kind], m, m.due_at) for m in queries.to_answer(actor.id, offices, MOST)]
-    rows += [(LOOK, m, None) for m in queries.to_look(offices, MOST)]
-    matters = [
-        DeskItem(what, "neighbourhood.matter", {"code": m.code}, due, {"title": m.about_title})
-        for what, m, due in rows
+    offices = [(holding.role, holding.path) for holding in actor.holdings]
+    rows = [
+        (ANSWER[service_request.kind], service_request, service_request.due_at)
+        for service_request in queries.to_answer(actor.id, offices, MOST)
     ]
-    return [*matters, *_others(actor)]
+    rows += [(LOOK, service_request, None) for service_request in queries.to_look(offices, MOST)]
+    request_tasks = [
+        DeskItem(
+            label,
+            "neighbourhood.matter",
+            {"code": service_request.code},
+            due,
+            {"title": service_request.about_title},
+        )
+        for label, service_request, due in rows
+    ]
+    return [*request_tasks, *_others(actor)]
 
 
 def _to_confirm(actor: Actor) -> Select[*tuple[Any, ...]]:
@@ -70,8 +79,8 @@ def _others(actor: Actor) -> list[DeskItem]:
     rows = db.session.execute(*_waits(actor, sealing.hash_person_id(actor.id)))
     items = []
     for kind, code, title, due in rows:
-        what, endpoint, name = LINES[kind]
-        items.append(DeskItem(what, endpoint, {name: code}, due, {"title": title} if title else {}))
+        label, endpoint, name = LINES[kind]
+        items.append(DeskItem(label, endpoint, {name: code}, due, {"title": title} if title else {}))
     return items
 
 
@@ -81,5 +90,5 @@ def _waits(actor: Actor, own: bytes) -> Executable:
 
     `own` is the keyed hash of the actor's id, by which confidential cases are found.
     """
-    waits = union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own))
-    return waits.order_by(waits.selected_columns[3].nulls_last()).limit(MOST)
+    query = union_all(_to_confirm(actor), *exchange.waits(actor), *mediation.waits(actor, own))
+    return query.order_by(query.selected_columns[3].nulls_last()).limit(MOST)

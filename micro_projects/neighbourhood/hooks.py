@@ -37,7 +37,12 @@ from micro_projects.web import hookspecs as web_hooks
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """Return a label and URL for each service request, by id."""
     rows = db.session.scalars(select(Matter).where(Matter.id.in_(ids)))
-    return {m.id: Described(_("居民反映的%(code)s", code=m.code), f"/matters/{m.code}") for m in rows}
+    return {
+        service_request.id: Described(
+            _("居民反映的%(code)s", code=service_request.code), f"/matters/{service_request.code}"
+        )
+        for service_request in rows
+    }
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:
@@ -54,14 +59,14 @@ def project_defects(project_id: int) -> list[Defect]:
     """
     return [
         Defect(
-            m.id,
-            _("居民反映的%(code)s", code=m.code),
-            f"/matters/{m.code}",
-            rules.to_mend_since(m.topic, m.state_since, passed),
-            m.state == "answered" and m.office == "contractor",
-            m.reported_at,
+            service_request.id,
+            _("居民反映的%(code)s", code=service_request.code),
+            f"/matters/{service_request.code}",
+            rules.to_mend_since(service_request.topic, service_request.state_since, passed),
+            service_request.state == "answered" and service_request.office == "contractor",
+            service_request.reported_at,
         )
-        for m, passed in defect_queries.defects_passed_on(project_id)
+        for service_request, passed in defect_queries.defects_passed_on(project_id)
     ]
 
 

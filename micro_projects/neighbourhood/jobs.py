@@ -22,8 +22,12 @@ TOGETHER = 15
 
 def late(now: datetime) -> Iterator[Due]:
     """Yield one job item per group of similar overdue service requests."""
-    first = {queries.alike(matter): matter for matter in reversed(queries.late(now))}
-    return _due(sorted(first.values(), key=lambda one: (one.due_at, one.id)))
+    first = {
+        queries.alike(service_request): service_request for service_request in reversed(queries.late(now))
+    }
+    return _due(
+        sorted(first.values(), key=lambda service_request: (service_request.due_at, service_request.id))
+    )
 
 
 def note_late(due: Due, now: datetime) -> None:
@@ -65,8 +69,8 @@ def left_behind(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each service request that is in a cluster of similar reports which related
     requests have yet to join.
     """
-    for matter_id, since in db.session.execute(signals.select_left_behind()).all():
-        yield Due(str(matter_id), since)
+    for request_id, since in db.session.execute(signals.select_left_behind()).all():
+        yield Due(str(request_id), since)
 
 
 def gather(due: Due, now: datetime) -> None:
@@ -74,11 +78,11 @@ def gather(due: Due, now: datetime) -> None:
     signals.gather(CLOCK_ACTOR, _matter(due), now)
 
 
-def _due(matters: Sequence[Matter]) -> Iterator[Due]:
+def _due(service_requests: Sequence[Matter]) -> Iterator[Due]:
     """Yield a job item for each service request, keyed by id and deadline."""
-    for matter in matters:
-        assert matter.due_at is not None
-        yield Due(f"{matter.id}:{matter.due_at.isoformat()}", matter.due_at)
+    for service_request in service_requests:
+        assert service_request.due_at is not None
+        yield Due(f"{service_request.id}:{service_request.due_at.isoformat()}", service_request.due_at)
 
 
 def _matter(due: Due) -> Matter:

@@ -29,13 +29,13 @@ def at_limit(
 ) -> Job:
     """Build a job that calls `step` on each `model` row whose `due_at` has passed or that matches `also`."""
 
-    def due_by(now: Moment) -> ColumnElement[bool]:
+    def is_due(now: Moment) -> ColumnElement[bool]:
         """Build the SQL condition that a row is due at `now`."""
         return or_(model.due_at <= now, *([also(now)] if also else []))
 
-    def waiting(now: datetime) -> Iterator[Due]:
+    def find_due_items(now: datetime) -> Iterator[Due]:
         """Yield a job item for each due row, earliest first."""
-        rows = db.session.execute(select(model.due_at, model.id).where(due_by(now)))
+        rows = db.session.execute(select(model.due_at, model.id).where(is_due(now)))
         # ORDER BY would make SQLite scan the table
         for at, id_ in sorted((at or now, id_) for at, id_ in rows):
             yield Due(f"{id_}:{at.isoformat()}", at)
@@ -44,4 +44,4 @@ def at_limit(
         """Run `step` on the item's row as the system actor."""
         step(CLOCK_ACTOR, db.session.get_one(model, int(due.key.partition(":")[0])), now)
 
-    return Job(name, waiting, run, among=due_by(NOW))
+    return Job(name, find_due_items, run, among=is_due(NOW))

@@ -72,13 +72,13 @@ def back_up(app: Flask, folder: Path) -> None:
     A failed backup is cleaned up, because it may share a disk with the live database. Raises `Refused` if the
     database is empty.
     """
-    engine, new = db.engine, not folder.exists()
+    engine, is_new_folder = db.engine, not folder.exists()
     require(not migrations.is_empty(engine), NOTHING_THERE)
     if engine.dialect.name == "sqlite":
         startup.check_database()  # a database that was moved to PostgreSQL is stale
     folder.mkdir(parents=True, exist_ok=True)
-    kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
-    unfinished = kept.with_name(f"{kept.name}.part")
+    backup_file = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
+    unfinished = backup_file.with_name(f"{backup_file.name}.part")
     unfinished.unlink(missing_ok=True)
     try:
         if engine.dialect.name == "sqlite":
@@ -90,10 +90,10 @@ def back_up(app: Flask, folder: Path) -> None:
         _copy_files(storage.store(), Folder(folder / "files"), engine)
     except BaseException:
         unfinished.unlink(missing_ok=True)
-        if new:
+        if is_new_folder:
             shutil.rmtree(folder, ignore_errors=True)
         raise
-    unfinished.replace(kept)
+    unfinished.replace(backup_file)
 
 
 def restore(app: Flask, folder: Path) -> Log | None:
@@ -105,32 +105,34 @@ def restore(app: Flask, folder: Path) -> Log | None:
     otherwise the result is None. The database stays empty if the files cannot be copied.
     """
     engine = db.engine
-    kept = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
-    require(kept.is_file(), OTHER_KIND if any((folder / name).is_file() for name in KINDS) else NO_BACKUP)
+    backup_file = folder / (SQLITE if engine.dialect.name == "sqlite" else POSTGRES)
+    require(
+        backup_file.is_file(), OTHER_KIND if any((folder / name).is_file() for name in KINDS) else NO_BACKUP
+    )
     require(migrations.is_empty(engine), NOT_EMPTY)
     require(measure_clock_jump(app) is None, CLOCK_LEAPT)  # the steps after the copy need write transactions
     if engine.dialect.name == "sqlite":
-        _restore_sqlite(engine, kept)
+        _restore_sqlite(engine, backup_file)
     else:
-        _restore_postgres(engine, kept)
-    older = startup.upgrade()
+        _restore_postgres(engine, backup_file)
+    needs_rebuild = startup.upgrade()
     since = _made_at()
     rehearsal.resume(app)
-    begun = _go_on(app)
+    successor_log = _go_on(app)
     redaction_keeping.carry_out(app.extensions["settings"].common)
-    if older:
+    if needs_rebuild:
         startup.derive()
     if since is not None:
         with begin_write() as now:
             web_hooks.backup_restored.emit(since, now)
-    return begun
+    return successor_log
 
 
 def _made_at() -> datetime | None:
     """Return the time of the database's latest audit entry or heartbeat, or None."""
-    last = [db.session.scalar(select(func.max(at))) for at in (JournalEntry.at, Heartbeat.seen_at)]
+    times = [db.session.scalar(select(func.max(column))) for column in (JournalEntry.at, Heartbeat.seen_at)]
     db.session.rollback()
-    return max(filter(None, last), default=None)
+    return max(filter(None, times), default=None)
 
 
 def say_restored(app: Flask, begun: Log | None) -> None:
@@ -170,9 +172,9 @@ def say_newer(folder: Path) -> None:
 
 def say_damaged(store: Store) -> None:
     """Print a warning for each file in `store` whose hash is wrong, while an older backup may still have it intact."""
-    for token, part, whole in queries.named():
+    for token, part, expected_hash in queries.named():
         with suppress(FileNotFoundError):  # lost, or uploaded after the copy
-            if sha256(store.read(token, part)).digest() != whole:
+            if sha256(store.read(token, part)).digest() != expected_hash:
                 click.echo(
                     f"the file {token}/{part} is damaged; an older back-up may have it whole", err=True
                 )
@@ -183,20 +185,24 @@ def _copy_files(source: Store, target: Store, engine: Engine) -> None:
     if not (isinstance(source, Folder) and isinstance(target, Folder)):
         copying.copy(source, target, partial(_whole, engine))
         return
-    waiting = [Path()]
-    while waiting:
-        path = waiting.pop()
-        one, to = source.root / path, target.root / path
+    pending = [Path()]
+    while pending:
+        path = pending.pop()
+        source_path, target_path = source.root / path, target.root / path
         with suppress(FileNotFoundError):  # the upload's transaction was rolled back in the meantime
-            if one.is_dir():
-                to.mkdir(parents=True, exist_ok=True)
-                waiting += [path / below.name for below in one.iterdir()]
-            elif to.exists() and filecmp.cmp(one, to, shallow=False):
+            if source_path.is_dir():
+                target_path.mkdir(parents=True, exist_ok=True)
+                pending += [path / child.name for child in source_path.iterdir()]
+            elif target_path.exists() and filecmp.cmp(source_path, target_path, shallow=False):
                 continue
-            elif not to.exists() or _mends(engine, to.parent.name, one.read_bytes(), to.read_bytes()):
-                shutil.copyfile(one, to)
+            elif not target_path.exists() or _mends(
+                engine, target_path.parent.name, source_path.read_bytes(), target_path.read_bytes()
+            ):
+                shutil.copyfile(source_path, target_path)
             else:
-                click.echo(f"{one} may be damaged: it differs from {to}, which is kept", err=True)
+                click.echo(
+                    f"{source_path} may be damaged: it differs from {target_path}, which is kept", err=True
+                )
 
 
 def _whole(engine: Engine, token: str, name: str, new: bytes, old: bytes) -> bytes:
@@ -216,13 +222,15 @@ def _mends(engine: Engine, token: str, new: bytes, old: bytes) -> bool:
     and `new` matches it or extends `old`.
     """
     with engine.connect() as connection:
-        whole = connection.scalar(select(File.sha256).where(File.token == token))
-    return whole != sha256(old).digest() and (whole == sha256(new).digest() or new.startswith(old))
+        expected_hash = connection.scalar(select(File.sha256).where(File.token == token))
+    return expected_hash != sha256(old).digest() and (
+        expected_hash == sha256(new).digest() or new.startswith(old)
+    )
 
 
-def _restore_files(kept: Path, engine: Engine) -> None:
-    """Copy the stored files from beside the database backup `kept` into the configured storage."""
-    _copy_files(Folder(kept.with_name("files")), storage.store(), engine)
+def _restore_files(backup_file: Path, engine: Engine) -> None:
+    """Copy the stored files from beside the database backup `backup_file` into the configured storage."""
+    _copy_files(Folder(backup_file.with_name("files")), storage.store(), engine)
 
 
 def _go_on(app: Flask) -> Log | None:
@@ -240,30 +248,30 @@ def _open(engine: Engine) -> sqlite3.Connection:
     return sqlite3.connect(str(engine.url.database))
 
 
-def _restore_sqlite(engine: Engine, kept: Path) -> None:
+def _restore_sqlite(engine: Engine, backup_file: Path) -> None:
     """Verify a SQLite backup in place, read-only, then copy its files and database."""
-    aside = Path(
-        f"{kept}-wal"
+    wal_file = Path(
+        f"{backup_file}-wal"
     )  # present if the database was copied by hand; SQLite then needs to write beside it
-    alone = not aside.exists() or not aside.stat().st_size
-    uri = f"file:{quote(str(kept.resolve()))}?mode=ro{'&immutable=1' if alone else ''}"
+    has_no_wal = not wal_file.exists() or not wal_file.stat().st_size
+    uri = f"file:{quote(str(backup_file.resolve()))}?mode=ro{'&immutable=1' if has_no_wal else ''}"
     copy = create_engine("sqlite://", creator=lambda: sqlite3.connect(uri, uri=True))
     try:
         _check_log(copy)
         rehearsal.require_no_conflict(current_app.extensions["settings"], copy)
-        _restore_files(kept, copy)
-    except DatabaseError as broken:
-        raise Refused(UNREADABLE, what=str(broken.orig)) from broken
+        _restore_files(backup_file, copy)
+    except DatabaseError as error:
+        raise Refused(UNREADABLE, what=str(error.orig)) from error
     finally:
         copy.dispose()
     with closing(sqlite3.connect(uri, uri=True)) as source, closing(_open(engine)) as target:
         source.backup(target)
 
 
-def _restore_postgres(engine: Engine, kept: Path) -> None:
+def _restore_postgres(engine: Engine, backup_file: Path) -> None:
     """Restore a PostgreSQL dump and then verify it, clearing the database if that fails."""
     try:
-        pg_dump.restore(engine, kept)
+        pg_dump.restore(engine, backup_file)
     except Refused as failed:
         if failed.refusal is not pg_dump.FAILED:
             raise
@@ -273,7 +281,7 @@ def _restore_postgres(engine: Engine, kept: Path) -> None:
     try:
         _check_log(engine)
         rehearsal.require_no_conflict(current_app.extensions["settings"], engine)
-        _restore_files(kept, engine)
+        _restore_files(backup_file, engine)
     except BaseException:
         migrations.clear(engine)
         raise

@@ -36,7 +36,7 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
     With `files`, also verify every stored file's hash.
     """
     findings = list(_place(app))
-    if any(f.check == "schema" for f in findings):
+    if any(finding.check == "schema" for finding in findings):
         return findings
     sole_community.load()
     checks = [check for module in registry.modules("checks") for check in module.CHECKS]
@@ -49,8 +49,8 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
         except Exception as error:
             if is_unavailable(error):
                 raise
-            said = " ".join(f"{type(error).__name__} {error}".split())
-            findings.append(Finding("unchecked", f"{check.__module__}.{check.__name__} broke off: {said}"))
+            message = " ".join(f"{type(error).__name__} {error}".split())
+            findings.append(Finding("unchecked", f"{check.__module__}.{check.__name__} broke off: {message}"))
         db.session.rollback()
     return findings
 
@@ -58,7 +58,7 @@ def examine(app: Flask, *, files: bool = False) -> list[Finding]:
 def _place(app: Flask) -> Iterator[Finding]:
     """Yield findings about the installation: settings, database, schema, disks, clock and key permissions."""
     settings = app.extensions["settings"]
-    yield from (Finding("settings", said) for said in misspelt(os.environ))
+    yield from (Finding("settings", message) for message in misspelt(os.environ))
     for fault in schema.faults(db.engine):
         yield Finding("database", fault)
     if settings.production and db.engine.dialect.name == "postgresql":
@@ -79,9 +79,9 @@ def _place(app: Flask) -> Iterator[Finding]:
         and abs((app.extensions["clock"].now() - datetime.now(UTC)).total_seconds()) > MOST_DRIFT
     ):
         yield Finding("clock", "the program's clock is not the machine's")
-    if (by := measure_clock_jump(app)) is not None:
+    if (jump := measure_clock_jump(app)) is not None:
         yield Finding(
-            "clock", f"the machine's clock leapt by {by}; nothing is done: see micro-projects clock"
+            "clock", f"the machine's clock leapt by {jump}; nothing is done: see micro-projects clock"
         )
     for key in sorted(settings.keys.glob("**/*")):
         if not os.access(key, os.R_OK, effective_ids=True):
@@ -92,19 +92,19 @@ def _place(app: Flask) -> Iterator[Finding]:
 
 def _disks(settings: Settings) -> Iterator[Finding]:
     """Yield a finding for each data location (or its nearest existing parent) that is unwritable or low on space."""
-    places = [settings.home, settings.common]
+    locations = [settings.home, settings.common]
     if not settings.storage_url.startswith("s3://"):
-        places.append(Path(settings.storage_url).absolute())
+        locations.append(Path(settings.storage_url).absolute())
     if db.engine.dialect.name == "sqlite":
-        places.append(Path(str(db.engine.url.database)))
+        locations.append(Path(str(db.engine.url.database)))
     disks: dict[int, Path] = {}
-    for place in dict.fromkeys(next(filter(Path.exists, (one, *one.parents))) for one in places):
-        disks.setdefault(place.stat().st_dev, place)
-        if not os.access(place, os.W_OK, effective_ids=True):
-            yield Finding("disk", f"this account may not write to {place}")
-    for place in disks.values():
-        if shutil.disk_usage(place).free < LEAST_FREE:
-            yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at {place}")
+    for location in dict.fromkeys(next(filter(Path.exists, (path, *path.parents))) for path in locations):
+        disks.setdefault(location.stat().st_dev, location)
+        if not os.access(location, os.W_OK, effective_ids=True):
+            yield Finding("disk", f"this account may not write to {location}")
+    for location in disks.values():
+        if shutil.disk_usage(location).free < LEAST_FREE:
+            yield Finding("disk", f"less than {LEAST_FREE // 2**20} MiB free at {location}")
 
 
 def _server() -> Iterator[Finding]:

@@ -33,10 +33,10 @@ TRIES = 100
 
 def config(connection: Connection | None = None) -> Config:
     """Return the Alembic configuration for the project's migrations, using `connection`."""
-    made = Config(str(FOLDER / "alembic.ini"))
-    made.set_main_option("script_location", str(FOLDER))
-    made.attributes["connection"] = connection
-    return made
+    alembic_config = Config(str(FOLDER / "alembic.ini"))
+    alembic_config.set_main_option("script_location", str(FOLDER))
+    alembic_config.attributes["connection"] = connection
+    return alembic_config
 
 
 def upgrade(engine: Engine, to: str = "head") -> None:
@@ -46,11 +46,11 @@ def upgrade(engine: Engine, to: str = "head") -> None:
     """
     configure_engine(engine)
     with sqlite.queue(engine.url.database) if engine.dialect.name == "sqlite" else turn(engine, ACTS):
-        for left in reversed(range(TRIES)):
+        for tries_left in reversed(range(TRIES)):
             try:
                 return _upgrade(engine, to)
             except OperationalError as error:
-                if not (left and isinstance(error.orig, _in_use())):
+                if not (tries_left and isinstance(error.orig, _in_use())):
                     raise
 
 
@@ -96,10 +96,10 @@ def differences(connection: Connection) -> list[Any]:
     """Return the differences between the database and the models, including triggers; empty if they match."""
     registry.load_models()
     context = MigrationContext.configure(connection, opts=_OPTIONS)
-    found: list[Any] = list(api.compare_metadata(context, Base.metadata))
+    schema_diffs: list[Any] = list(api.compare_metadata(context, Base.metadata))
     missing = set(TRIGGERS) - triggers_in(connection)
     wrong = missing | {trigger.name for trigger in _changed(connection)}
-    return found + [("trigger", name) for name in sorted(wrong)]
+    return schema_diffs + [("trigger", name) for name in sorted(wrong)]
 
 
 def _changed(connection: Connection) -> list[Trigger]:
@@ -110,20 +110,28 @@ def _changed(connection: Connection) -> list[Trigger]:
         return []
     rows = connection.exec_driver_sql("SELECT name, sql FROM sqlite_master WHERE type = 'trigger'")
     stored = {row[0]: row[1] for row in rows}
-    return [t for t in TRIGGERS.values() if t.name in stored and t.sqlite != (stored[t.name],)]
+    return [
+        trigger
+        for trigger in TRIGGERS.values()
+        if trigger.name in stored and trigger.sqlite != (stored[trigger.name],)
+    ]
 
 
 def _before(name: str) -> Trigger:
     """Return a trigger as defined by the latest migration that creates it. Raises `LookupError` if none does."""
     for path in sorted((FOLDER / "versions").glob("[0-9]*.py"), reverse=True):
-        made = runpy.run_path(str(path))
-        table = dict(made.get("GUARDED", ())).get(name) or dict(made.get("REPLACED", ())).get(name)
+        migration = runpy.run_path(str(path))
+        table = dict(migration.get("GUARDED", ())).get(name) or dict(migration.get("REPLACED", ())).get(name)
         if table:
-            kept = {
-                dialect: tuple(s for s in made["GUARDS"][dialect] if re.search(rf"\b{name}\b", s))
+            statements = {
+                dialect: tuple(
+                    statement
+                    for statement in migration["GUARDS"][dialect]
+                    if re.search(rf"\b{name}\b", statement)
+                )
                 for dialect in ("sqlite", "postgresql")
             }
-            return Trigger(name, table, kept["sqlite"], kept["postgresql"])
+            return Trigger(name, table, statements["sqlite"], statements["postgresql"])
     raise LookupError(f"no migration makes the guard {name}")
 
 
@@ -136,21 +144,25 @@ def write(connection: Connection, slug: str) -> Path:
     changed = _changed(connection)
     assert script.upgrade_ops is not None
     assert script.downgrade_ops is not None
-    remade = _find_recreated_tables(script.upgrade_ops)
-    changed += [t for t in TRIGGERS.values() if t.name in present and t not in changed and _speaks(t, remade)]
+    recreated = _find_recreated_tables(script.upgrade_ops)
+    changed += [
+        existing
+        for existing in TRIGGERS.values()
+        if existing.name in present and existing not in changed and _speaks(existing, recreated)
+    ]
     new = [trigger for name, trigger in TRIGGERS.items() if name not in present]
     folder = FOLDER / "versions"
-    before = sorted(p.stem for p in folder.glob("[0-9]*.py"))
-    number = f"{len(before) + 1:04d}"
+    revisions = sorted(file.stem for file in folder.glob("[0-9]*.py"))
+    number = f"{len(revisions) + 1:04d}"
     circular_keys = _render_circular_keys(script.upgrade_ops)
     source = Template(_TEMPLATE, trim_blocks=True).render(
         title=slug.replace("_", " ").capitalize(),
         revision=number,
-        before=f'"{before[-1][:4]}"' if before else "None",
+        before=f'"{revisions[-1][:4]}"' if revisions else "None",
         triggers=_guards(new, changed) if new or changed else "",
         circular_keys=circular_keys,
-        upgrade=_render_operations(script.upgrade_ops, remade, context),
-        downgrade=_render_operations(script.downgrade_ops, remade, context),
+        upgrade=_render_operations(script.upgrade_ops, recreated, context),
+        downgrade=_render_operations(script.downgrade_ops, recreated, context),
     )
     path = folder / f"{number}_{slug}.py"
     path.write_text(source, encoding="utf-8")
@@ -173,9 +185,9 @@ def _works_in_place(operation: ops.MigrateOperation) -> bool:
     return isinstance(operation, ops.CreateIndexOp | ops.DropIndexOp)
 
 
-def _speaks(trigger: Trigger, remade: set[str]) -> bool:
+def _speaks(trigger: Trigger, tables: set[str]) -> bool:
     """Return whether the trigger mentions a recreated table, and so must be dropped and recreated with it."""
-    return any(re.search(rf"\b{table}\b", statement) for table in remade for statement in trigger.sqlite)
+    return any(re.search(rf"\b{table}\b", statement) for table in tables for statement in trigger.sqlite)
 
 
 def _render_operations(
@@ -212,7 +224,7 @@ def _guards(new: list[Trigger], changed: list[Trigger]) -> str:
         ("GUARDS", _statements([*new, *changed])),
         ("GUARDED", _named(new)),
         ("REPLACED", _named(changed)),
-        ("BEFORE", _statements([_before(t.name) for t in changed])),
+        ("BEFORE", _statements([_before(trigger.name) for trigger in changed])),
     )
     return "\n".join(f"{name} = {text}" for name, text in parts)
 
@@ -222,14 +234,16 @@ def _statements(triggers: list[Trigger]) -> str:
     lines = []
     for dialect in ("sqlite", "postgresql"):
         lines.append(f'    "{dialect}": [')
-        lines += [f"        {statement!r}," for t in triggers for statement in getattr(t, dialect)]
+        lines += [
+            f"        {statement!r}," for trigger in triggers for statement in getattr(trigger, dialect)
+        ]
         lines.append("    ],")
     return "{\n" + "\n".join(lines) + "\n}"
 
 
 def _named(triggers: list[Trigger]) -> str:
     """Render the triggers as a list literal of (name, table)."""
-    return "[\n" + "\n".join(f'    ("{t.name}", "{t.table}"),' for t in triggers) + "\n]"
+    return "[\n" + "\n".join(f'    ("{trigger.name}", "{trigger.table}"),' for trigger in triggers) + "\n]"
 
 
 def _render(kind: str, item: Any, context: Any) -> str | Literal[False]:
@@ -346,9 +360,9 @@ def clear(engine: Engine) -> None:
     privileges.
     """
     with engine.begin() as connection:
-        quoted = connection.dialect.identifier_preparer.quote
+        quote = connection.dialect.identifier_preparer.quote
         if tables := inspect(connection).get_table_names():
-            connection.exec_driver_sql(f"DROP TABLE {', '.join(map(quoted, tables))} CASCADE")
+            connection.exec_driver_sql(f"DROP TABLE {', '.join(map(quote, tables))} CASCADE")
         for function in connection.exec_driver_sql(_OWN_FUNCTIONS).scalars().all():
             connection.exec_driver_sql(f"DROP FUNCTION {function}")
 

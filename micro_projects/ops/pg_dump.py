@@ -39,16 +39,16 @@ def _run(program: str, engine: Engine, arguments: list[str], options: dict[str, 
     """Run a PostgreSQL client program against the engine's database. Raises `Refused` if it is missing or fails."""
     from psycopg.conninfo import make_conninfo
 
-    given = engine.dialect.create_connect_args(engine.url)[1]
-    known: dict[str, Any] = {
-        name: value for name, value in given.items() if isinstance(value, str | int)
+    connect_args = engine.dialect.create_connect_args(engine.url)[1]
+    params: dict[str, Any] = {
+        name: value for name, value in connect_args.items() if isinstance(value, str | int)
     } | _server(engine)
     environment = os.environ | {"PGCLIENTENCODING": "UTF8"} | (options or {})
-    if password := known.pop("password", None):
+    if password := params.pop("password", None):
         environment["PGPASSWORD"] = str(password)  # other users of the host can read a command line
     try:
         subprocess.run(
-            [program, f"--dbname={make_conninfo(**known)}", *arguments],
+            [program, f"--dbname={make_conninfo(**params)}", *arguments],
             env=environment,
             check=True,
             stdin=subprocess.DEVNULL,

@@ -48,9 +48,9 @@ def faults(engine: Engine) -> list[str]:
         return list(_moved(engine.url.database))
     from micro_projects.db import postgresql
 
-    making = not is_newest(engine)
+    needs_migration = not is_newest(engine)
     with engine.connect() as connection:
-        return list(postgresql.faults(connection, making=making))
+        return list(postgresql.faults(connection, making=needs_migration))
 
 
 def _moved(database: str | None) -> Iterator[str]:

@@ -83,22 +83,24 @@ def move(source: Engine, url: str) -> list[Proved]:
     require(not sqlite.is_closed(database), sqlite.MOVING)
     require(schema.is_newest(source), NOT_NEWEST)
     require(not schema.is_later(source), NEWER_RELEASE)
-    with source.connect() as rows:
-        for fault in sqlite.dangling(rows):  # PostgreSQL would report this only after the full copy
+    with source.connect() as source_connection:
+        for fault in sqlite.dangling(
+            source_connection
+        ):  # PostgreSQL would report this only after the full copy
             require(False, NOT_MOVED, what=fault)
     target = _target(url)
     try:
         for fault in schema.faults(target):
             require(False, NOT_THERE, what=fault)
         require(migrations.is_empty(target), NOT_EMPTY)
-        with target.connect() as into:
-            into.begin()  # so that Alembic commits nothing
-            command.upgrade(migrations.config(into), "head")
+        with target.connect() as target_connection:
+            target_connection.begin()  # so that Alembic commits nothing
+            command.upgrade(migrations.config(target_connection), "head")
             with sqlite.leaving(str(database)):
-                with source.connect().execution_options(write=True) as rows:
-                    proved = _copied(rows, into)
-                into.commit()
-            return proved
+                with source.connect().execution_options(write=True) as source_connection:
+                    verified = _copied(source_connection, target_connection)
+                target_connection.commit()
+            return verified
     except (DBAPIError, psycopg.Error) as error:
         raise Refused(NOT_MOVED, what=" ".join(str(getattr(error, "orig", error)).split())) from error
     finally:
@@ -113,26 +115,26 @@ def _target(url: str) -> Engine:
     raise Refused(NOT_THERE, what="postgresql+psycopg://USER:PASSWORD@HOST:PORT/NAME")
 
 
-def _copied(rows: Connection, into: Connection) -> list[Proved]:
-    """Copy all tables from SQLite (`rows`) to PostgreSQL (`into`) and return the table checksums, ledger totals and
+def _copied(source: Connection, target: Connection) -> list[Proved]:
+    """Copy all tables from SQLite (`source`) to PostgreSQL (`target`) and return the table checksums, ledger totals and
     log roots; raises `Refused` if they differ.
 
     Triggers are disabled meanwhile, because each row was validated when first written.
     """
     tables = [table for _, table in sorted(Base.metadata.tables.items())]
-    keys = into.exec_driver_sql(_KEYS).all()
-    _each(into, "ALTER TABLE {} DROP CONSTRAINT {}", [(table, name) for table, name, _ in keys])
-    _each(into, "ALTER TABLE {} DISABLE TRIGGER USER", [(_quoted(into, table),) for table in tables])
-    before = [_copy(rows, into, table) for table in tables]
-    _each(into, "ALTER TABLE {} ADD CONSTRAINT {} {}", keys)
-    _each(into, "ALTER TABLE {} ENABLE TRIGGER USER", [(_quoted(into, table),) for table in tables])
+    keys = target.exec_driver_sql(_KEYS).all()
+    _each(target, "ALTER TABLE {} DROP CONSTRAINT {}", [(table, name) for table, name, _ in keys])
+    _each(target, "ALTER TABLE {} DISABLE TRIGGER USER", [(_quoted(target, table),) for table in tables])
+    before = [_copy(source, target, table) for table in tables]
+    _each(target, "ALTER TABLE {} ADD CONSTRAINT {} {}", keys)
+    _each(target, "ALTER TABLE {} ENABLE TRIGGER USER", [(_quoted(target, table),) for table in tables])
     for table in tables:
-        _count_on(into, table)
-    before += [*_ledger(rows), *_logs(rows)]
-    after = [*(_read(into, table) for table in tables), *_ledger(into), *_logs(into)]
-    for was, became in zip(before, after, strict=True):
-        require(was == became, NOT_MOVED, what=f"{was.what} ≠ {became.what}")
-    into.exec_driver_sql(f"ANALYZE {', '.join(_quoted(into, table) for table in tables)}")
+        _count_on(target, table)
+    before += [*_ledger(source), *_logs(source)]
+    after = [*(_read(target, table) for table in tables), *_ledger(target), *_logs(target)]
+    for expected, actual in zip(before, after, strict=True):
+        require(expected == actual, NOT_MOVED, what=f"{expected.what} ≠ {actual.what}")
+    target.exec_driver_sql(f"ANALYZE {', '.join(_quoted(target, table) for table in tables)}")
     return after
 
 
@@ -146,36 +148,36 @@ They are dropped for the copy because some are circular; recreating them checks 
 """
 
 
-def _each(into: Connection, statement: str, named: Sequence[Sequence[str]]) -> None:
+def _each(target: Connection, statement: str, name_rows: Sequence[Sequence[str]]) -> None:
     """Execute a statement template once for each sequence of names."""
-    for names in named:
-        into.exec_driver_sql(statement.format(*names))
+    for names in name_rows:
+        target.exec_driver_sql(statement.format(*names))
 
 
-def _quoted(into: Connection, table: sa.Table) -> str:
+def _quoted(target: Connection, table: sa.Table) -> str:
     """Return the table's quoted name for raw SQL."""
-    return into.dialect.identifier_preparer.format_table(table)
+    return target.dialect.identifier_preparer.format_table(table)
 
 
-def _copy(rows: Connection, into: Connection, table: sa.Table) -> Proved:
+def _copy(source: Connection, target: Connection, table: sa.Table) -> Proved:
     """Copy one table to PostgreSQL and return the checksum of the source rows."""
-    columns = ", ".join(into.dialect.identifier_preparer.format_column(one) for one in table.columns)
-    driver = into.connection.driver_connection
+    columns = ", ".join(target.dialect.identifier_preparer.format_column(column) for column in table.columns)
+    driver = target.connection.driver_connection
     assert driver is not None
-    seen = _Seen(table.name)
-    with driver.cursor().copy(f"COPY {_quoted(into, table)} ({columns}) FROM STDIN") as copy:
-        for row in _rows(rows, table):
-            seen.add(row)
+    checksum = _Seen(table.name)
+    with driver.cursor().copy(f"COPY {_quoted(target, table)} ({columns}) FROM STDIN") as copy:
+        for row in _rows(source, table):
+            checksum.add(row)
             copy.write_row(row)
-    return seen.proved()
+    return checksum.proved()
 
 
 def _read(connection: Connection, table: sa.Table) -> Proved:
     """Read one table and return its checksum."""
-    seen = _Seen(table.name)
+    checksum = _Seen(table.name)
     for row in _rows(connection, table):
-        seen.add(row)
-    return seen.proved()
+        checksum.add(row)
+    return checksum.proved()
 
 
 def _rows(connection: Connection, table: sa.Table) -> Iterator[list[Any]]:
@@ -195,7 +197,8 @@ class _Seen:
         """Add a row to the checksum."""
         self.count += 1
         short = [
-            hashlib.sha256(one).digest() if type(one) is bytes and len(one) > LONG else one for one in row
+            hashlib.sha256(value).digest() if type(value) is bytes and len(value) > LONG else value
+            for value in row
         ]
         self.sum += int.from_bytes(hashlib.sha256(repr(short).encode()).digest())
 
@@ -204,12 +207,12 @@ class _Seen:
         return Proved(self.name, self.count, f"{self.sum % 2**256:064x}")
 
 
-def _count_on(into: Connection, table: sa.Table) -> None:
+def _count_on(target: Connection, table: sa.Table) -> None:
     """Advance the table's id sequence past the copied rows."""
     key = table.autoincrement_column
     if key is not None:
-        sequence = sa.func.pg_get_serial_sequence(_quoted(into, table), key.name)
-        into.execute(sa.select(sa.func.setval(sequence, sa.func.max(key))))
+        sequence = sa.func.pg_get_serial_sequence(_quoted(target, table), key.name)
+        target.execute(sa.select(sa.func.setval(sequence, sa.func.max(key))))
 
 
 def _ledger(connection: Connection) -> Iterator[Proved]:

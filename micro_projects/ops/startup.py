@@ -36,9 +36,9 @@ def migrate_to_serve() -> None:
 
 def _bring_up() -> None:
     """Apply pending migrations, and rebuild the derived data if needed."""
-    underived = upgrade()
+    needs_rebuild = upgrade()
     rehearsal.resume(current_app)
-    if underived or _is_renewed():
+    if needs_rebuild or _is_renewed():
         derive()
 
 
@@ -46,16 +46,16 @@ def upgrade() -> bool:
     """Apply pending migrations and return whether the derived data (search indexes, missing drafts) still has to be
     rebuilt.
     """
-    mark, older = _underived(), not schema.is_newest(db.engine)
+    mark, is_outdated = _underived(), not schema.is_newest(db.engine)
     with suppress(OSError):  # a migration-only account may have no writable data directory
         mark.parent.mkdir(parents=True, exist_ok=True)
-        if older:
+        if is_outdated:
             mark.touch()
-    if older:
+    if is_outdated:
         from micro_projects.ops import migrations  # Alembic is slow to import and rarely needed
 
         migrations.upgrade(db.engine)
-    return older or os.path.exists(mark)  # Path.exists raises on a permission error
+    return is_outdated or os.path.exists(mark)  # Path.exists raises on a permission error
 
 
 def _underived() -> Path:
@@ -127,26 +127,26 @@ def guard_pages(app: Flask) -> None:
 
     from micro_projects.community.people.checks import require_own_key
 
-    once, otherwise = cache(require_own_key), app.extensions["unready"]
+    check_key_once, next_check = cache(require_own_key), app.extensions["unready"]
 
     @cache
     def resume_rehearsal() -> None:
         """Raise `WrongSetting` for rehearsal data in production; once it passes, it is not repeated."""
         rehearsal.resume(app)
 
-    def unready() -> str:
+    def explain_not_ready() -> str:
         """Return why the server is not ready, checking the personal data key first; "" if it is ready."""
         try:
-            once()
+            check_key_once()
         except WrongSetting:
             return "people-1.key does not open the personal data; see micro-projects doctor"
         try:
             resume_rehearsal()
-        except WrongSetting as wrong:
-            return str(wrong)
-        return str(otherwise())
+        except WrongSetting as error:
+            return str(error)
+        return str(next_check())
 
-    app.extensions["unready"] = unready
+    app.extensions["unready"] = explain_not_ready
 
     @app.before_request
     def under_own_key() -> None:
@@ -155,13 +155,13 @@ def guard_pages(app: Flask) -> None:
         """
         if request.endpoint not in ("static", "front.healthz", "front.readyz", "monitoring.show_metrics"):
             try:
-                once()
-            except WrongSetting as wrong:
-                raise InvalidTag from wrong  # renders the wrong-key error page
+                check_key_once()
+            except WrongSetting as error:
+                raise InvalidTag from error  # renders the wrong-key error page
             try:
                 resume_rehearsal()
-            except WrongSetting as wrong:
-                abort(Response(str(wrong), 503, mimetype="text/plain"))
+            except WrongSetting as error:
+                abort(Response(str(error), 503, mimetype="text/plain"))
 
 
 def invite(app: Flask) -> None:

@@ -53,14 +53,14 @@ def submitted_meanwhile() -> Any:
     code, actor = (request.view_args or {}).get("code", ""), get_actor_or_none()
     if not code.startswith("draft-") or actor is None or actor.person_id is None:
         return None
-    became = page_queries.submitted_from(code, actor.person_id)
-    if not became:
+    new_code = page_queries.submitted_from(code, actor.person_id)
+    if not new_code:
         return None
-    changes = (
+    is_edit = (
         request.method == "POST" and request.endpoint != "proposals.submit"
     )  # a repeated submit is harmless
-    require(not changes, rules.SUBMITTED_ALREADY, code=became)
-    return redirect(url_for("proposals.receipt", code=became), 303)
+    require(not is_edit, rules.SUBMITTED_ALREADY, code=new_code)
+    return redirect(url_for("proposals.receipt", code=new_code), 303)
 
 
 @bp.get("/c/<place>/<cycle:year>/proposals/new")
@@ -70,8 +70,8 @@ def new(place: str, year: Slug) -> Any:
     cycle = cycles.cycle(place, year)
     actions.require_opened(cycle)
     form = ProposalForm(cycle.place_id, resident=request.args.get("resident"))
-    if again := request.args.get("again"):
-        earlier = queries.by_code(again)
+    if earlier_code := request.args.get("again"):
+        earlier = queries.by_code(earlier_code)
         require_author(get_actor(), earlier)
         require(not earlier.is_public, rules.NO_PROPOSAL)
         fill_from(form, queries.text_of(queries.draft(earlier.id)))
@@ -87,7 +87,7 @@ def new_post(place: str, year: Slug) -> Any:
     form = ProposalForm(cycle.place_id)
     if form.prices.data:
         form.photos.validate(form)  # stores them, so that they need not be chosen again
-        return _draft_page(form, place, year, told=_prices(form, cycle.path))
+        return _draft_page(form, place, year, price_guidance=_prices(form, cycle.path))
     if not form.sound():
         return _draft_page(form, place, year), 422
 
@@ -113,9 +113,9 @@ def _draft(form: DraftForm, cycle: Any, at: Any) -> Proposal:
     )
 
 
-def _resident(typed: str | None, place_id: int) -> RollEntry | None:
+def _resident(text: str | None, place_id: int) -> RollEntry | None:
     """Return the roll entry identified by the typed text, or None if nothing was typed."""
-    return queries.entry_typed(typed, place_id) if typed else None
+    return queries.entry_typed(text, place_id) if text else None
 
 
 def _prices(form: DraftForm, path: str) -> Any:
@@ -123,12 +123,12 @@ def _prices(form: DraftForm, path: str) -> Any:
     if not proposal_hooks.render_price_guidance.is_implemented():
         return ""
     return proposal_hooks.render_price_guidance(
-        path, *(form[n].data or "" for n in ("title", "wish", "kind"))
+        path, *(form[name].data or "" for name in ("title", "wish", "kind"))
     )
 
 
-def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), told: Any = "") -> str:
-    """Render the new draft form with error lines `extra` and price guidance `told`."""
+def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), price_guidance: Any = "") -> str:
+    """Render the new draft form with error lines `extra` and price guidance `price_guidance`."""
     community, cycle = places.place(place), cycles.cycle(place, year)
     return render_template(
         "proposals/draft.html",
@@ -140,7 +140,7 @@ def _draft_page(form: Any, place: str, year: Slug, extra: Any = (), told: Any = 
         listed=get_actor().roll_entry(cycle.place_id) is not None,
         extra=list(extra),
         p=None,
-        told=told,
+        told=price_guidance,
     )
 
 
@@ -168,11 +168,11 @@ def edit_post(code: str) -> Any:
     require(proposal.state == "draft", rules.NO_PROPOSAL)
     if form.prices.data:
         form.photos.validate(form)  # stores them, so that they need not be chosen again
-        return _edit_page(form, proposal, told=_prices(form, proposal.path))
+        return _edit_page(form, proposal, price_guidance=_prices(form, proposal.path))
     if not form.sound():
         return _edit_page(form, proposal), 422
 
-    def save(at: datetime) -> str:
+    def save_draft(at: datetime) -> str:
         """Save the draft and return the next URL."""
         organisation, answers = form.organisation.data or "", form.survey_answers.data
         actions.edit(
@@ -182,28 +182,28 @@ def edit_post(code: str) -> Any:
 
     return handle_form(
         None,
-        save,
+        save_draft,
         lambda refused: _edit_page(form, proposal, format_refusal_lines(refused)),
         str,
     )
 
 
-def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), told: Any = "") -> str:
-    """Render the draft edit form with error lines `extra` and price guidance `told`."""
-    sheet = page_queries.load_proposal_page(proposal.code)
+def _edit_page(form: DraftForm, proposal: Proposal, extra: Any = (), price_guidance: Any = "") -> str:
+    """Render the draft edit form with error lines `extra` and price guidance `price_guidance`."""
+    details = page_queries.load_proposal_page(proposal.code)
     return render_template(
         "proposals/draft.html",
         form=form,
-        place=sheet.place,
-        cycle=sheet.cycle,
-        next_batch=describe_next_batch(sheet.place.id, now()),
+        place=details.place,
+        cycle=details.cycle,
+        next_batch=describe_next_batch(details.place.id, now()),
         worker=False,
         listed=True,
         extra=list(extra),
         p=proposal,
-        told=told,
-        copied_from=sheet.copied_from,
-        photos=[file for _number, file in photo_queries.of(proposal.id)] if sheet.has_photos else [],
+        told=price_guidance,
+        copied_from=details.copied_from,
+        photos=[file for _number, file in photo_queries.of(proposal.id)] if details.has_photos else [],
     )
 
 
@@ -230,38 +230,44 @@ def submit(code: str) -> Any:
     proposal = queries.by_code(code)
     late.leave(proposal, now())
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Re-render the submission page with the error."""
         require(proposal.state == "draft" and get_actor().person_id is not None, rules.NO_PROPOSAL)
         return _submit_page(_own_draft(code), format_refusal_lines(refused))
 
-    def do(at: datetime) -> None:
+    def submit_if_unchanged(at: datetime) -> None:
         """Submit the draft unless its text changed since the preview."""
         if proposal.state == "draft":
             require_unchanged(queries.draft(proposal.id).words.hash().hex())
         actions.submit(get_actor(), proposal, at, may_wait=True)
 
     return handle_form(
-        None, do, page, lambda _: url_for("proposals.receipt", code=proposal.code), within=begin_write
+        None,
+        submit_if_unchanged,
+        render_page,
+        lambda _: url_for("proposals.receipt", code=proposal.code),
+        within=begin_write,
     )
 
 
 def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
     """Render the submission preview with similar proposals and photos."""
-    sheet = page_queries.load_proposal_page(proposal.code)
-    draft = require_found(sheet.draft, rules.NO_PROPOSAL)
-    near = similar_queries.similar(sheet.place.id, draft.title, draft.problem, but=proposal.id)
-    entry = get_actor().roll_entry(sheet.place.id) if get_actor().person_id == proposal.author_id else None
-    to_second = similar_queries.versions(near, entry) if entry else {}  # not offered to an assisting worker
+    details = page_queries.load_proposal_page(proposal.code)
+    draft = require_found(details.draft, rules.NO_PROPOSAL)
+    similar = similar_queries.similar(details.place.id, draft.title, draft.problem, but=proposal.id)
+    entry = get_actor().roll_entry(details.place.id) if get_actor().person_id == proposal.author_id else None
+    to_second = (
+        similar_queries.versions(similar, entry) if entry else {}
+    )  # not offered to an assisting worker
     record_version(draft.words.hash().hex())
     return render_template(
         "proposals/submit.html",
-        sheet=sheet,
+        sheet=details,
         p=proposal,
         text=draft,
-        similar=similar_showing.lines(near, get_actor()),
+        similar=similar_showing.lines(similar, get_actor()),
         marks={address(code): hash_version(version) for code, version in to_second.items()},
-        photos=[file for _number, file in photo_queries.of(proposal.id)] if sheet.has_photos else [],
+        photos=[file for _number, file in photo_queries.of(proposal.id)] if details.has_photos else [],
         form=PlainForm(),
         extra=list(extra),
         **WORDS,
@@ -272,14 +278,16 @@ def _submit_page(proposal: Proposal, extra: Any = ()) -> str:
 @allow("proposal.read_draft")
 def receipt(code: str) -> Any:
     """Show the author a receipt (已收到) for a submitted proposal, with the next steps."""
-    sheet = page_queries.load_proposal_page(code)
-    require_author(get_actor(), sheet.proposal)
-    require(sheet.version is not None, rules.NO_PROPOSAL)
-    if sheet.proposal.number is None:
-        status = showing.first_sentence(sheet, None, now())
-        return render_template("proposals/pool_receipt.html", sheet=sheet, p=sheet.proposal, status=status)
-    until = queries.seconding_until(sheet.cycle)
-    return render_template("proposals/receipt.html", sheet=sheet, p=sheet.proposal, until=until, **WORDS)
+    details = page_queries.load_proposal_page(code)
+    require_author(get_actor(), details.proposal)
+    require(details.version is not None, rules.NO_PROPOSAL)
+    if details.proposal.number is None:
+        status = showing.first_sentence(details, None, now())
+        return render_template(
+            "proposals/pool_receipt.html", sheet=details, p=details.proposal, status=status
+        )
+    until = queries.seconding_until(details.cycle)
+    return render_template("proposals/receipt.html", sheet=details, p=details.proposal, until=until, **WORDS)
 
 
 @bp.post("/proposals/<code>/second")
@@ -306,7 +314,7 @@ def second_for_post(code: str) -> Any:
     """Enter a second for a resident (P3, 代办)."""
     form, proposal = SecondForm(), queries.by_code(code)
 
-    def do(at: datetime) -> None:
+    def second_if_unchanged(at: datetime) -> None:
         """Record the resident's second unless the text changed since the page was loaded."""
         entry = queries.entry_typed(form.resident.data, proposal.place_id)
         require_unchanged(proposal.version)
@@ -314,7 +322,7 @@ def second_for_post(code: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        second_if_unchanged,
         lambda refused: _second_page(form, code, format_refusal_lines(refused)),
         address(code),
         within=begin_write,
@@ -323,11 +331,11 @@ def second_for_post(code: str) -> Any:
 
 def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
     """Render the assisted seconding form. Raises `Refused` unless the user is a community worker there."""
-    sheet = page_queries.load_proposal_page(code)
-    require(is_worker(get_actor(), sheet.proposal.path), rules.NOT_AUTHOR)
-    record_version(sheet.proposal.version)
+    details = page_queries.load_proposal_page(code)
+    require(is_worker(get_actor(), details.proposal.path), rules.NOT_AUTHOR)
+    record_version(details.proposal.version)
     return render_template(
-        "proposals/second_for.html", form=form, sheet=sheet, p=sheet.proposal, extra=list(extra)
+        "proposals/second_for.html", form=form, sheet=details, p=details.proposal, extra=list(extra)
     )
 
 
@@ -335,9 +343,9 @@ def _second_page(form: SecondForm, code: str, extra: Any = ()) -> str:
 @allow("proposal.withdraw")
 def withdrawing(code: str) -> Any:
     """Show the confirmation page for withdrawing a proposal."""
-    sheet = page_queries.load_proposal_page(code)
-    require_author(get_actor(), sheet.proposal)
-    return render_template("proposals/withdraw.html", sheet=sheet, p=sheet.proposal, form=PlainForm())
+    details = page_queries.load_proposal_page(code)
+    require_author(get_actor(), details.proposal)
+    return render_template("proposals/withdraw.html", sheet=details, p=details.proposal, form=PlainForm())
 
 
 @bp.post("/proposals/<code>/withdraw")
@@ -374,14 +382,14 @@ def appeal(code: str) -> Any:
 
 def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
     """Render the appeal form for the proposal's author."""
-    sheet = page_queries.load_proposal_page(code)
-    require_author(get_actor(), sheet.proposal)
+    details = page_queries.load_proposal_page(code)
+    require_author(get_actor(), details.proposal)
     return render_template(
         "proposals/appeal.html",
         form=form,
-        sheet=sheet,
-        p=sheet.proposal,
-        days_owed=showing.is_appeal_extended(sheet, now()),
+        sheet=details,
+        p=details.proposal,
+        days_owed=showing.is_appeal_extended(details, now()),
         extra=list(extra),
         **WORDS,
     )
@@ -392,9 +400,9 @@ def _appeal_page(form: AppealForm, code: str, extra: Any = ()) -> str:
 def carry(code: str) -> Any:
     """Carry a deferred proposal into the community's next cycle."""
     proposal = queries.by_code(code)
-    later = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).slug)
-    cycle = require_found(later, rules.NO_NEXT_CYCLE)
+    next_cycle = page_queries.next_cycle(proposal.place_id, queries.cycle_of(proposal).slug)
+    cycle = require_found(next_cycle, rules.NO_NEXT_CYCLE)
     photos = photo_actions.copies(get_actor(), proposal)
-    with taken(*(photo for photo, _shows in photos)), publish() as at:
-        made = actions.carry(get_actor(), proposal, cycle, at, photos=photos)
-    return redirect(address(made.code), 303)
+    with taken(*(photo for photo, _caption in photos)), publish() as at:
+        carried = actions.carry(get_actor(), proposal, cycle, at, photos=photos)
+    return redirect(address(carried.code), 303)

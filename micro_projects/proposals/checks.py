@@ -47,8 +47,8 @@ def seconds() -> Iterator[Finding]:
     """Yield a finding for each proposal whose stored count of seconds differs from its rows."""
     rows = select(func.count()).where(Second.proposal_id == Proposal.id).correlate(Proposal).scalar_subquery()
     query = select(SubjectRow.code, Proposal.seconds, rows).join(SubjectRow, SubjectRow.id == Proposal.id)
-    for code, shown, counted in db.session.execute(query.where(Proposal.seconds != rows)):
-        yield Finding(SECONDS, f"proposal {code} shows {shown} seconds, {counted} were given")
+    for code, stored_count, actual_count in db.session.execute(query.where(Proposal.seconds != rows)):
+        yield Finding(SECONDS, f"proposal {code} shows {stored_count} seconds, {actual_count} were given")
 
 
 def gates() -> Iterator[Finding]:
@@ -91,14 +91,14 @@ def texts() -> Iterator[Finding]:
             )
             .where(Proposal.state.in_(states))
         )
-        for code, in_force, shown in db.session.execute(query):
-            if in_force != shown:
+        for code, current_hash, disclosed_hash in db.session.execute(query):
+            if current_hash != disclosed_hash:
                 yield Finding(TEXT, f"proposal {code}: its text is not the one {kind} disclosed")
 
 
 def disclosed() -> Iterator[Finding]:
     """Yield a finding for each logged notice or approval whose text hash differs from the stored one."""
-    shown = {
+    disclosed_hashes = {
         (code, proposal): digest
         for code, proposal, digest in db.session.execute(
             select(Notice.code, SubjectRow.code, DisclosedText.text_hash)
@@ -108,12 +108,12 @@ def disclosed() -> Iterator[Finding]:
     }
     kinds = ("notice.D1", "notice.D2", "notice.D3")
     for code, facts in _facts(*kinds):
-        for listed in (*facts.get("proposals", ()), *facts.get("projects", ())):
-            proposal = listed.get("proposal") or listed.get("code")
-            kept = shown.get((code, proposal))
-            if kept is not None and listed.get("text_hash") != kept.hex():
+        for item in (*facts.get("proposals", ()), *facts.get("projects", ())):
+            proposal = item.get("proposal") or item.get("code")
+            stored_hash = disclosed_hashes.get((code, proposal))
+            if stored_hash is not None and item.get("text_hash") != stored_hash.hex():
                 yield Finding(TEXT, f"proposal {proposal}: notice {code} disclosed another text")
-    in_force = {
+    current_hashes = {
         row[0]: row[1]
         for row in db.session.execute(
             select(SubjectRow.code, ProposalVersion.text_hash)
@@ -125,7 +125,7 @@ def disclosed() -> Iterator[Finding]:
         )
     }
     for code, facts in _facts("proposal.approved"):
-        if code not in in_force or facts["text_hash"] != in_force[code].hex():
+        if code not in current_hashes or facts["text_hash"] != current_hashes[code].hex():
             yield Finding(TEXT, f"proposal {code}: another text was approved")
 
 
@@ -159,9 +159,9 @@ def silence() -> Iterator[Finding]:
 
 def similar_terms() -> Iterator[Finding]:
     """Yield a finding for each proposal whose similarity index terms do not match its current text."""
-    kept: dict[int, set[str]] = {}
+    stored_terms: dict[int, set[str]] = {}
     for key, term in db.session.execute(select(SimilarTerm.proposal_id, SimilarTerm.term)):
-        kept.setdefault(key, set()).add(term)
+        stored_terms.setdefault(key, set()).add(term)
     query = (
         select(SubjectRow.code, Proposal.id, ProposalVersion.title, ProposalVersion.problem)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -171,7 +171,7 @@ def similar_terms() -> Iterator[Finding]:
         )
     )
     for code, key, title, problem in db.session.execute(query):
-        if kept.get(key, set()) != set(similar_rules.weights(title, problem)):
+        if stored_terms.get(key, set()) != set(similar_rules.weights(title, problem)):
             yield Finding(
                 SIMILAR, f"proposal {code} is not found by its words: run `micro-projects index-similar`"
             )
@@ -179,11 +179,13 @@ def similar_terms() -> Iterator[Finding]:
 
 def listed() -> Iterator[Finding]:
     """Yield a finding for each cycle whose derived proposal list or counts do not match its proposals."""
-    wrong: set[int] = set()
+    stale_cycle_ids: set[int] = set()
     for model, query in listing.derived().items():
-        kept = {row for row in db.session.execute(select(model.__table__)) if row[-1]}  # skip zero counts
-        wrong |= {row.cycle_id for row in kept ^ set(db.session.execute(query))}
-    for code in db.session.scalars(select(SubjectRow.code).where(SubjectRow.id.in_(wrong))):
+        stored_rows = {
+            row for row in db.session.execute(select(model.__table__)) if row[-1]
+        }  # skip zero counts
+        stale_cycle_ids |= {row.cycle_id for row in stored_rows ^ set(db.session.execute(query))}
+    for code in db.session.scalars(select(SubjectRow.code).where(SubjectRow.id.in_(stale_cycle_ids))):
         yield Finding(LISTED, f"cycle {code}: its list of proposals is not what was submitted")
 
 

@@ -53,38 +53,39 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if not rows:
         return _appeals(actor, now)
     working_days = calendar()
-    own_too = {"advanced", "deliberating"}
+    author_states = {"advanced", "deliberating"}
     lacking = _lacking(
         [
-            (p, cycle)
-            for p, cycle, *_ in rows
-            if (p.state == "advanced" and paths) or (p.state in own_too and p.author_id == actor.person_id)
+            (candidate, cycle)
+            for candidate, cycle, *_ in rows
+            if (candidate.state == "advanced" and paths)
+            or (candidate.state in author_states and candidate.author_id == actor.person_id)
         ]
     )
-    rewrites = lost_days.ends_of(
+    rewrite_deadlines = lost_days.ends_of(
         {
-            p.id: add_working_days(rerun.at, rules.RERUN_DAYS, working_days)
-            for p, _cycle, _screening, rerun, *_ in rows
-            if rerun and p.author_id == actor.person_id
+            candidate.id: add_working_days(rerun.at, rules.RERUN_DAYS, working_days)
+            for candidate, _cycle, _screening, rerun, *_ in rows
+            if rerun and candidate.author_id == actor.person_id
         }
     )
     items: list[DeskItem] = _appeals(actor, now)
     for proposal, cycle, screening, _rerun, appeal, ends_at in rows:
         moved_away = proposal.state == "draft" and actor.roll_entry(proposal.place_id) is None
         if proposal.author_id == actor.person_id and not moved_away:
-            own = _own(proposal, rewrites.get(proposal.id), appeal, ends_at, now)
-            items += own or _owed(proposal, lacking.get(proposal.id))
+            author_tasks = _own(proposal, rewrite_deadlines.get(proposal.id), appeal, ends_at, now)
+            items += author_tasks or _owed(proposal, lacking.get(proposal.id))
         since, days = {
             "seconded": (proposal.state_since, cycle.pack.screening_days),
             "selected": (ends_at, cycle.pack.approval_days),
         }.get(proposal.state, (None, 0))
         until = add_working_days(since, days, working_days) if since else None
-        lines: list[DeskItem] = []
+        staff_tasks: list[DeskItem] = []
         for role in sorted(_ROLES):
             if actor.holds(frozenset({role}), proposal.path):
-                line = _office(role, proposal, screening, until, lacking.get(proposal.id), now)
-                lines += [one for one in line if one not in lines]
-        items += lines
+                role_tasks = _office(role, proposal, screening, until, lacking.get(proposal.id), now)
+                staff_tasks += [task for task in role_tasks if task not in staff_tasks]
+        items += staff_tasks
     return items
 
 
@@ -95,7 +96,7 @@ def _waiting(actor: Actor) -> Executable:
 
     Proposals awaiting the ballot are not limited in number, as they are filtered later.
     """
-    theirs = _theirs(actor)
+    candidates = _theirs(actor)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
     window = select(Phase.ends_at).where(Phase.cycle_id == Cycle.id, Phase.name == "proposing")
     ends = case(
@@ -105,40 +106,45 @@ def _waiting(actor: Actor) -> Executable:
     )
     return (
         select(Proposal, Cycle, Screening, Rerun, ScreeningAppeal, ends)
-        .select_from(theirs)
-        .join(Proposal, Proposal.id == theirs.c.id)
-        .join(Cycle, Cycle.id == theirs.c.cycle_id)
+        .select_from(candidates)
+        .join(Proposal, Proposal.id == candidates.c.id)
+        .join(Cycle, Cycle.id == candidates.c.cycle_id)
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)
         .outerjoin(Rerun, (Rerun.proposal_id == Proposal.id) & due_queries.owed_last())
         .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
-        .where(or_(theirs.c.turn <= MOST, Proposal.state == "advanced"))
+        .where(or_(candidates.c.turn <= MOST, Proposal.state == "advanced"))
         .order_by(Proposal.state_since, Proposal.id)
     )
 
 
 def _theirs(actor: Actor) -> Subquery:
     """Build a subquery of proposals that may need the actor's action, ranked within each state."""
-    own = (Proposal.author_id == actor.person_id) & Proposal.state.in_(_OWN)
+    is_own = (Proposal.author_id == actor.person_id) & Proposal.state.in_(_OWN)
     prepared = exists().where(Screening.proposal_id == Proposal.id, Screening.prepared_by.is_not(None))
-    judges = apart_from(actor.person_id)
+    is_impartial = apart_from(actor.person_id)
     by_role = {
         "worker": ((Proposal.state == "seconded") & ~prepared) | (Proposal.state == "advanced"),
-        "officer": (Proposal.state.in_(("seconded", "selected")) & judges) | (Proposal.state == "advanced"),
-        "district": Proposal.state.in_(("seconded", "selected", "reconsidering")) & judges,
+        "officer": (Proposal.state.in_(("seconded", "selected")) & is_impartial)
+        | (Proposal.state == "advanced"),
+        "district": Proposal.state.in_(("seconded", "selected", "reconsidering")) & is_impartial,
     }
-    office = (
-        by_role[h.role] & starts_with(SubjectRow.path, h.path) for h in actor.holdings if h.role in by_role
+    role_conditions = (
+        by_role[holding.role] & starts_with(SubjectRow.path, holding.path)
+        for holding in actor.holdings
+        if holding.role in by_role
     )
-    turn = func.row_number().over(
-        partition_by=Proposal.state, order_by=(own.desc(), Proposal.state_since, Proposal.id)
+    rank = func.row_number().over(
+        partition_by=Proposal.state, order_by=(is_own.desc(), Proposal.state_since, Proposal.id)
     )
-    any_of = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id).correlate(None)
-    found = union(*(any_of.where(one) for one in (own, *office)))  # a union lets each branch use its index
+    base = select(Proposal.id).join(SubjectRow, SubjectRow.id == Proposal.id).correlate(None)
+    ids = union(
+        *(base.where(condition) for condition in (is_own, *role_conditions))
+    )  # a union lets each branch use its index
     is_open = exists().where(Cycle.id == SubjectRow.cycle_id, Cycle.state == "open").correlate(SubjectRow)
     return (
-        select(Proposal.id, SubjectRow.cycle_id, turn.label("turn"))
+        select(Proposal.id, SubjectRow.cycle_id, rank.label("turn"))
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .where(Proposal.id.in_(found), is_open | (Proposal.state == "draft"))
+        .where(Proposal.id.in_(ids), is_open | (Proposal.state == "draft"))
         .subquery()
     )
 
@@ -146,37 +152,42 @@ def _theirs(actor: Actor) -> Subquery:
 def _lacking(waiting: Sequence[tuple[Proposal, Cycle]]) -> dict[int, DeskItem]:
     """Return, by proposal id, a task item for each of these proposals that lacks ballot conditions."""
     procedures = {(cycle, proposal.simplified) for proposal, cycle in waiting}
-    until = {one: condition_queries.find_deadline(*one) for one in procedures}
-    lines = condition_queries.load_conditions([p for p, _ in waiting])
+    until = {procedure: condition_queries.find_deadline(*procedure) for procedure in procedures}
+    lines = condition_queries.load_conditions([candidate for candidate, _ in waiting])
     items = {}
     for proposal, cycle in waiting:
-        lacks = condition_rules.unmet(lines[proposal.id])
-        if lacks:
+        missing = condition_rules.unmet(lines[proposal.id])
+        if missing:
             item = _item(CONDITIONS, "proposals.conditions", proposal, until[cycle, proposal.simplified])
-            items[proposal.id] = replace(item, blocked=tuple(CONDITION_NAMES[kind] for kind in lacks))
+            items[proposal.id] = replace(item, blocked=tuple(CONDITION_NAMES[kind] for kind in missing))
     return items
 
 
 def _appeals(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a moderator's tasks for undecided screening appeals, except while the sub-district is deciding them."""
-    paths = [h.path for h in actor.holdings if h.role == "moderator"]
+    paths = [holding.path for holding in actor.holdings if holding.role == "moderator"]
     if not paths:
         return []
-    below = in_or_below(SubjectRow.path, paths)
+    in_area = in_or_below(SubjectRow.path, paths)
     query = (
         select(Proposal, ScreeningAppeal.at, Cycle)
         .join(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
-        .where(ScreeningAppeal.decided_at.is_(None), Proposal.state == "screened_out", below)
+        .where(ScreeningAppeal.decided_at.is_(None), Proposal.state == "screened_out", in_area)
         .where(func.coalesce(due_queries.office_limit(), now) <= now)
         .order_by(ScreeningAppeal.at)
         .limit(MOST)
     )
     working_days = calendar()
     return [
-        _item(HEAR, "proposals.proposal", p, add_working_days(at, c.pack.appeal_council_days, working_days))
-        for p, at, c in db.session.execute(query)
+        _item(
+            HEAR,
+            "proposals.proposal",
+            proposal,
+            add_working_days(at, cycle.pack.appeal_council_days, working_days),
+        )
+        for proposal, at, cycle in db.session.execute(query)
     ]
 
 
@@ -200,11 +211,11 @@ def _own(
     return [_item(AMEND, "proposals.proposal", proposal, rewrite_by)]
 
 
-def _owed(proposal: Proposal, lacking: DeskItem | None) -> list[DeskItem]:
+def _owed(proposal: Proposal, conditions_task: DeskItem | None) -> list[DeskItem]:
     """Return the author's task to obtain the site owner's consent, if it is missing."""
-    if lacking is None or CONDITION_NAMES["consent"] not in lacking.blocked:
+    if conditions_task is None or CONDITION_NAMES["consent"] not in conditions_task.blocked:
         return []
-    return [_item(CONSENT, "proposals.conditions", proposal, lacking.deadline)]
+    return [_item(CONSENT, "proposals.conditions", proposal, conditions_task.deadline)]
 
 
 def _office(
@@ -212,12 +223,12 @@ def _office(
     proposal: Proposal,
     screening: Screening | None,
     until: datetime | None,
-    lacking: DeskItem | None,
+    conditions_task: DeskItem | None,
     now: datetime,
 ) -> list[DeskItem]:
     """Return the task list item, if any, that the staff `role` has for a proposal in its current state.
 
-    `until` is the step's deadline; `lacking` is the item for unmet ballot conditions.
+    `until` is the step's deadline; `conditions_task` is the item for unmet ballot conditions.
     """
     late = until is not None and until <= now
     state = proposal.state
@@ -226,8 +237,8 @@ def _office(
             return [_item(PREPARE, "proposals.screening", proposal, until)]
         if role == "officer" or (role == "district" and late):
             return [_item(SCREEN, "proposals.screening", proposal, until)]
-    if lacking is not None and state == "advanced" and role in ("worker", "officer"):
-        return [lacking]
+    if conditions_task is not None and state == "advanced" and role in ("worker", "officer"):
+        return [conditions_task]
     if state == "selected" and (role == "officer" or (role == "district" and late)):
         item = _item(DECIDE, "proposals.decision", proposal, until)
         return [item if until else replace(item, blocked=(D3_FIRST,), waits=True)]
@@ -236,6 +247,6 @@ def _office(
     return []
 
 
-def _item(what: str, endpoint: str, proposal: Proposal, until: datetime | None = None) -> DeskItem:
+def _item(label: str, endpoint: str, proposal: Proposal, until: datetime | None = None) -> DeskItem:
     """Build a task list item that links to `endpoint` for a proposal."""
-    return DeskItem(what, endpoint, {"code": proposal.code}, until, {"title": proposal.title or UNTITLED})
+    return DeskItem(label, endpoint, {"code": proposal.code}, until, {"title": proposal.title or UNTITLED})

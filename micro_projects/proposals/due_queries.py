@@ -101,13 +101,15 @@ def _some_under(
     cycle_id: SQLColumnExpression[int], states: Sequence[str], simplified: Simplified
 ) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has proposals of one procedure in one of `states`."""
-    one, listed = get_alias(Proposal, "of procedure"), get_alias(ProposalNumber, "of procedure")
+    proposal, listed = get_alias(Proposal, "of procedure"), get_alias(ProposalNumber, "of procedure")
     # A scalar subquery makes the database read the cycle's list rather than every proposal in these states.
-    matches = select(one.state.in_(states) & (one.simplified == simplified)).where(
-        one.id == listed.proposal_id
+    matches = select(proposal.state.in_(states) & (proposal.simplified == simplified)).where(
+        proposal.id == listed.proposal_id
     )
-    found = exists().where(listed.cycle_id == cycle_id, matches.correlate_except(one).scalar_subquery())
-    return _some(cycle_id, states) & found.correlate_except(listed)
+    has_match = exists().where(
+        listed.cycle_id == cycle_id, matches.correlate_except(proposal).scalar_subquery()
+    )
+    return _some(cycle_id, states) & has_match.correlate_except(listed)
 
 
 def _phases_with(name: str, state: str) -> Select[Phase]:
@@ -155,13 +157,13 @@ def office_limit() -> ScalarSelect[datetime | None]:
 def with_office(ids: Collection[int]) -> dict[int, datetime]:
     """Return, by proposal id, the deadlines of those appeals that the sub-district decides in the council's place."""
     query = select(Proposal.id, office_limit()).where(Proposal.id.in_(ids))
-    return {one: until for one, until in db.session.execute(query) if until} if ids else {}
+    return {proposal_id: until for proposal_id, until in db.session.execute(query) if until} if ids else {}
 
 
 def asking_with_office(ids: Collection[int]) -> dict[int, datetime]:
     """Return, by proposal id, the sub-district's deadlines for deciding whether to refer a refusal to the district."""
     query = select(Proposal.id, asking_limit()).where(Proposal.id.in_(ids))
-    return {one: until for one, until in db.session.execute(query) if until} if ids else {}
+    return {proposal_id: until for proposal_id, until in db.session.execute(query) if until} if ids else {}
 
 
 def asking_limit() -> ColumnElement[datetime | None]:
@@ -171,10 +173,10 @@ def asking_limit() -> ColumnElement[datetime | None]:
     limit: Select[datetime | None] = proposal_hooks.select_office_deadline(
         "proposal.ask_district", Proposal.id
     )
-    left = exists().where(
+    was_declined = exists().where(
         JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
     )
-    return case((~left.correlate(Proposal), limit.scalar_subquery()))
+    return case((~was_declined.correlate(Proposal), limit.scalar_subquery()))
 
 
 def round_over(cycle_id: SQLColumnExpression[int], simplified: Simplified = False) -> ColumnElement[bool]:
@@ -214,11 +216,13 @@ def is_void(cycle_id: int, simplified: bool = False) -> bool:
 
 def _void(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle's latest round is void."""
-    held = get_alias(SubjectRow, "last round")
-    last = select(func.max(held.id)).where(held.cycle_id == cycle_id, held.kind == "round")
-    last = last.where(proposal_hooks.select_round_simplified(held.id) == simplified)
-    of_it = JournalEntry.subject_id == last.correlate_except(held).scalar_subquery()
-    return exists().where(of_it, JournalEntry.act == "round.void").correlate_except(JournalEntry)
+    round_subject = get_alias(SubjectRow, "last round")
+    last = select(func.max(round_subject.id)).where(
+        round_subject.cycle_id == cycle_id, round_subject.kind == "round"
+    )
+    last = last.where(proposal_hooks.select_round_simplified(round_subject.id) == simplified)
+    is_last_round = JournalEntry.subject_id == last.correlate_except(round_subject).scalar_subquery()
+    return exists().where(is_last_round, JournalEntry.act == "round.void").correlate_except(JournalEntry)
 
 
 def has_deferred(cycle_id: int, simplified: bool = False) -> bool:
@@ -228,11 +232,11 @@ def has_deferred(cycle_id: int, simplified: bool = False) -> bool:
 
 def _not_carried(cycle_id: SQLColumnExpression[int], simplified: Simplified) -> ColumnElement[bool]:
     """Build the SQL condition that a cycle has a deferred proposal not carried over. Scans only that cycle's list."""
-    one = ProposalNumber.proposal_id
-    of_procedure = select(Proposal.state).where(Proposal.id == one, Proposal.simplified == simplified)
+    proposal_id = ProposalNumber.proposal_id
+    of_procedure = select(Proposal.state).where(Proposal.id == proposal_id, Proposal.simplified == simplified)
     state = of_procedure.correlate(ProposalNumber).scalar_subquery()
-    carried = exists().where(Proposal.carried_from_id == one).correlate(ProposalNumber)
-    query = select(one).where(ProposalNumber.cycle_id == cycle_id, state == "deferred", ~carried)
+    carried = exists().where(Proposal.carried_from_id == proposal_id).correlate(ProposalNumber)
+    query = select(proposal_id).where(ProposalNumber.cycle_id == cycle_id, state == "deferred", ~carried)
     return query.correlate_except(ProposalNumber).exists()
 
 
@@ -292,8 +296,10 @@ def select_d1_over(now: Moment) -> Select[int, datetime | None]:
 
     A notice that waits only for appeals runs until its latest possible release.
     """
-    over = case((_only_appeals(), Notice.gate_unconfirmed_at), else_=Notice.ends_at)
-    return _first_d1().with_only_columns(Notice.cycle_id, over).where(Notice.ends_at <= now, over <= now)
+    ends_at = case((_only_appeals(), Notice.gate_unconfirmed_at), else_=Notice.ends_at)
+    return (
+        _first_d1().with_only_columns(Notice.cycle_id, ends_at).where(Notice.ends_at <= now, ends_at <= now)
+    )
 
 
 def select_appealable() -> Select[int]:
@@ -307,18 +313,18 @@ def _first_d1() -> Select[int]:
     """Build a query for the id of the first notice of proposals (D1) of each open cycle whose screening appeals are
     not closed.
     """
-    noted = exists().where(DueWork.job == rules.APPEALS_CLOSED, DueWork.key == cast(Cycle.id, Text))
+    appeals_closed = exists().where(DueWork.job == rules.APPEALS_CLOSED, DueWork.key == cast(Cycle.id, Text))
     return (
         select(Notice.id)
         .join(Cycle, Cycle.id == Notice.cycle_id)
-        .where(Cycle.state == "open", Notice.kind == "D1", Notice.number == 1, ~noted)
+        .where(Cycle.state == "open", Notice.kind == "D1", Notice.number == 1, ~appeals_closed)
     )
 
 
 def _only_appeals() -> ColumnElement[bool]:
     """Build the SQL condition that a `Notice` lists no subjects and its cycle has proposals rejected at screening."""
-    holds = exists().where(NoticeSubject.notice_id == Notice.id).correlate(Notice)
-    return ~holds & _some(Notice.cycle_id, ("screened_out",))
+    has_subjects = exists().where(NoticeSubject.notice_id == Notice.id).correlate(Notice)
+    return ~has_subjects & _some(Notice.cycle_id, ("screened_out",))
 
 
 def may_appeal(notice: Notice) -> set[int]:

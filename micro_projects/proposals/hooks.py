@@ -72,8 +72,8 @@ def goes_on_in(subject_id: int) -> Subject:
 
 def site(subject_id: int) -> tuple[int, int] | None:
     """Return a proposal's (longitude, latitude) in millionths of a degree, or None if it has no exact position."""
-    there = point_queries.newest(subject_id)
-    return (there.lon, there.lat) if there and there.lon is not None and there.lat is not None else None
+    point = point_queries.newest(subject_id)
+    return (point.lon, point.lat) if point and point.lon is not None and point.lat is not None else None
 
 
 def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
@@ -81,17 +81,17 @@ def readmissions(place_id: int, now: datetime) -> list[AgendaDue]:
     waiting = queries.appeals_waiting(place_id)
     if not waiting:
         return []
-    texts, working_days = queries.versions([p.id for p, _ in waiting]), places.calendar()
+    texts, working_days = queries.versions([proposal.id for proposal, _ in waiting]), places.calendar()
     return [
         AgendaDue(
-            p.ref,
-            p.code,
-            build_message(READMIT_TITLE, code=p.code, title=p.title),
-            build_message(READMIT_TEXT, code=p.code, title=p.title),
-            texts[p.id].text_hash,
-            add_working_days(appeal.at, queries.cycle_of(p).pack.appeal_council_days, working_days),
+            proposal.ref,
+            proposal.code,
+            build_message(READMIT_TITLE, code=proposal.code, title=proposal.title),
+            build_message(READMIT_TEXT, code=proposal.code, title=proposal.title),
+            texts[proposal.id].text_hash,
+            add_working_days(appeal.at, queries.cycle_of(proposal).pack.appeal_council_days, working_days),
         )
-        for p, appeal in waiting
+        for proposal, appeal in waiting
     ]
 
 
@@ -104,19 +104,21 @@ def refusals(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return council agenda items for refused proposals that can still be referred to the district (P14)."""
     waiting = page_queries.refused(place_id)
     until = decision_actions.ask_untils(waiting)
-    passed_on = due_queries.asking_with_office([p.id for p in waiting if now >= until[p.id]])
-    texts = queries.versions([p.id for p in waiting])
+    passed_on = due_queries.asking_with_office(
+        [proposal.id for proposal in waiting if now >= until[proposal.id]]
+    )
+    texts = queries.versions([proposal.id for proposal in waiting])
     return [
         AgendaDue(
-            p.ref,
-            p.code,
-            build_message(ASK_TITLE, code=p.code, title=p.title),
-            build_message(ASK_TEXT, code=p.code, title=p.title),
-            texts[p.id].text_hash,
-            until[p.id],
+            proposal.ref,
+            proposal.code,
+            build_message(ASK_TITLE, code=proposal.code, title=proposal.title),
+            build_message(ASK_TEXT, code=proposal.code, title=proposal.title),
+            texts[proposal.id].text_hash,
+            until[proposal.id],
         )
-        for p in waiting
-        if now < until[p.id] or p.id in passed_on
+        for proposal in waiting
+        if now < until[proposal.id] or proposal.id in passed_on
     ]
 
 
@@ -129,18 +131,18 @@ def urgent_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return council agenda items for urgent projects awaiting ratification."""
     return [
         AgendaDue(
-            p.ref,
-            p.code,
-            build_message(N_("追认应急项目“%(title)s”"), title=p.title),
+            proposal.ref,
+            proposal.code,
+            build_message(N_("追认应急项目“%(title)s”"), title=proposal.title),
             build_message(
                 N_("追认街道按应急立项的“%(title)s”，最多%(estimate)s，由应急预备金支付。"),
-                title=p.title,
-                estimate=p.estimate,
+                title=proposal.title,
+                estimate=proposal.estimate,
             ),
-            queries.text_hash(p.id, p.version),
+            queries.text_hash(proposal.id, proposal.version),
         )
-        for p in queries.urgent(place_id)
-        if urgent_actions.may_be_ratified(p, now)
+        for proposal in queries.urgent(place_id)
+        if urgent_actions.may_be_ratified(proposal, now)
     ]
 
 
@@ -204,11 +206,11 @@ def cycle_ending(cycle: Cycle, by: Actor, now: datetime) -> bool:
     """Lapse one batch of an ending cycle's leftover proposals if there are too many for one transaction; return
     whether it did.
     """
-    left = queries.of_cycle(cycle.id, rules.BEFORE_BALLOT)
-    some = left[:LAPSE_AT_ONCE] if len(left) > LAPSE_AT_ONCE else []
-    for proposal in some:
+    leftovers = queries.of_cycle(cycle.id, rules.BEFORE_BALLOT)
+    batch = leftovers[:LAPSE_AT_ONCE] if len(leftovers) > LAPSE_AT_ONCE else []
+    for proposal in batch:
         actions.lapse(by, proposal, now)
-    return bool(some)
+    return bool(batch)
 
 
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:

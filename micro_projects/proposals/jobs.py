@@ -42,16 +42,16 @@ def lapse_draft(due: Due, now: datetime) -> None:
 
 def not_seconded(now: datetime) -> Iterator[Due]:
     """Yield a job item for each proposal still short of seconds at the deadline (P3)."""
-    short, over = due_queries.short_of_seconds(now), {}
-    if not short:
+    short_cycles, deadlines = due_queries.short_of_seconds(now), {}
+    if not short_cycles:
         return
     working_days = calendar()
-    for cycle, ended in short:
+    for cycle, ended in short_cycles:
         until = add_working_days(rules.window_last(ended), cycle.pack.seconding_days, working_days)
         if until <= now:
-            over[cycle.id] = until
-    for proposal_id, cycle_id in due_queries.of_cycles(over.keys(), "submitted") if over else ():
-        yield Due(str(proposal_id), over[cycle_id])
+            deadlines[cycle.id] = until
+    for proposal_id, cycle_id in due_queries.of_cycles(deadlines.keys(), "submitted") if deadlines else ():
+        yield Due(str(proposal_id), deadlines[cycle_id])
 
 
 def fail_seconding(due: Due, now: datetime) -> None:
@@ -61,10 +61,10 @@ def fail_seconding(due: Due, now: datetime) -> None:
 
 def screening_late(now: datetime) -> Iterator[Due]:
     """Yield a job item for each proposal whose screening is overdue (P4)."""
-    working_days, done = calendar(), queries.done_keys("proposal.screening_overdue")
+    working_days, done_keys = calendar(), queries.done_keys("proposal.screening_overdue")
     for waiting in due_queries.in_state("seconded"):
         until = add_working_days(waiting.since, waiting.cycle.pack.screening_days, working_days)
-        if until <= now and str(waiting.id) not in done:
+        if until <= now and str(waiting.id) not in done_keys:
             yield Due(str(waiting.id), until)
 
 
@@ -146,9 +146,9 @@ def versions_late(now: datetime) -> Iterator[Due]:
     """
     owed, working_days = due_queries.owing(), calendar()
     ends = {row: add_working_days(row.at, rules.RERUN_DAYS, working_days) for row in owed}
-    longer = lost_days.made_up([row.proposal_id for row in owed if ends[row] <= now])
-    for row, first in ends.items():
-        due = max(first, longer.get(row.proposal_id, first))
+    extensions = lost_days.made_up([row.proposal_id for row in owed if ends[row] <= now])
+    for row, original_deadline in ends.items():
+        due = max(original_deadline, extensions.get(row.proposal_id, original_deadline))
         if due <= now:
             yield Due(f"{row.id}:{due.isoformat()}", due)
 
@@ -161,10 +161,10 @@ def expire(due: Due, now: datetime) -> None:
 
 def approval_late(now: datetime) -> Iterator[Due]:
     """Yield a job item for each proposal whose approval decision is overdue (P14)."""
-    working_days, done = calendar(), queries.done_keys("proposal.approval_overdue")
+    working_days, done_keys = calendar(), queries.done_keys("proposal.approval_overdue")
     for key, waiting in due_queries.approvals().items():
         until = add_working_days(waiting.since, waiting.cycle.pack.approval_days, working_days)
-        if until <= now and key not in done:
+        if until <= now and key not in done_keys:
             yield Due(key, until)
 
 
@@ -180,18 +180,23 @@ def refusals_over(now: datetime) -> Iterator[Due]:
     to the district for review in time (P14).
     """
     working_days, refused = calendar(), due_queries.in_state("refused")
-    passed_on = due_queries.asking_with_office([one.id for one in refused])
-    done = queries.done_keys("proposal.refusal_stands") if passed_on else set()
-    ends = {one.id: add_working_days(one.since, one.cycle.pack.refusal_days, working_days) for one in refused}
-    longer = lost_days.made_up([one for one, first in ends.items() if first <= now])
+    passed_on = due_queries.asking_with_office([refusal.id for refusal in refused])
+    done_keys = queries.done_keys("proposal.refusal_stands") if passed_on else set()
+    ends = {
+        refusal.id: add_working_days(refusal.since, refusal.cycle.pack.refusal_days, working_days)
+        for refusal in refused
+    }
+    extensions = lost_days.made_up(
+        [proposal_id for proposal_id, original_deadline in ends.items() if original_deadline <= now]
+    )
     for waiting in refused:
-        until = max(ends[waiting.id], longer.get(waiting.id, ends[waiting.id]))
+        until = max(ends[waiting.id], extensions.get(waiting.id, ends[waiting.id]))
         key, until = (
             (f"{waiting.id}:office", passed_on[waiting.id])
             if waiting.id in passed_on
             else (f"{waiting.id}:{until.isoformat()}", until)
         )
-        if until <= now and key not in done:
+        if until <= now and key not in done_keys:
             yield Due(key, until)
 
 

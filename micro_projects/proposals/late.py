@@ -41,13 +41,13 @@ def page(words: Text, cycle: Cycle, now: datetime, kept: Proposal | None = None)
 
     `kept` is the stored draft, if any.
     """
-    said = [(_(about.label), getattr(words, name)) for name, about in SAID.items()]
+    sections = [(_(field.label), getattr(words, name)) for name, field in SAID.items()]
     if words.estimate:
-        said.append((_("估算"), str(words.estimate)))
+        sections.append((_("估算"), str(words.estimate)))
     html = render_template(
         "proposals/late.html",
         cycle=cycle,
         kept=kept,
-        words="\n\n".join(f"{label}\n{value}" for label, value in said if value),
+        words="\n\n".join(f"{label}\n{value}" for label, value in sections if value),
     )
     return html, 409

@@ -30,8 +30,8 @@ def pack_passed() -> ColumnElement[bool]:
     """Build the SQL condition that the public notice of a cycle's rules has ended and released it, which allows
     proposals.
     """
-    let_go = NoticeSubject.released_at.is_not(None)
-    return exists().where(NoticeSubject.subject_id == Cycle.id, let_go).correlate(Cycle)
+    is_released = NoticeSubject.released_at.is_not(None)
+    return exists().where(NoticeSubject.subject_id == Cycle.id, is_released).correlate(Cycle)
 
 
 def _untouched() -> ColumnElement[bool]:
@@ -55,8 +55,8 @@ def _shut() -> ColumnElement[bool]:
     again after a late-found objection.
     """
     too_late = exists().where(Objection.notice_id == Notice.id, _PACK, Objection.entered_at >= Phase.ends_at)
-    again = holding("C1", Cycle.id) & ~too_late.correlate(Cycle, Phase)
-    return (_untouched() & ~pack_passed()) | again
+    blocked_again = holding("C1", Cycle.id) & ~too_late.correlate(Cycle, Phase)
+    return (_untouched() & ~pack_passed()) | blocked_again
 
 
 def _running_out(now: Moment) -> Select[Phase, datetime | None, bool]:
@@ -89,9 +89,9 @@ def postpone(due: Due, now: datetime) -> None:
     A period that was open before gets only twice the minimum time left (`LEAST_LEFT`).
     """
     cycle = cycles.by_id(int(due.key.partition(":")[0]))
-    for window, opens, again in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
+    for window, opens, was_open in db.session.execute(_running_out(now).where(Cycle.id == cycle.id)).all():
         begins = max(now, opens or now)
-        if again and window.ends_at:
+        if was_open and window.ends_at:
             begins -= max(window.ends_at - window.starts_at - 2 * LEAST_LEFT, timedelta())
         cycle_actions.postpone(CLOCK_ACTOR, cycle, begins, now)
 

@@ -54,13 +54,13 @@ def listing(place: str, year: Slug) -> Any:
     return render_proposals(places.place(place), cycles.cycle(place, year))
 
 
-def _lacking(sheet: page_queries.ProposalPage, why: str) -> list[str]:
+def _lacking(details: page_queries.ProposalPage, reason: str) -> list[str]:
     """Return the names of a deferred proposal's unmet ballot conditions; empty if meeting them cannot lead to a
     vote.
     """
-    if sheet.counted or sheet.carried_to or why in deferring.NOT_FOR_CONDITIONS:
+    if details.counted or details.carried_to or reason in deferring.NOT_FOR_CONDITIONS:
         return []
-    lines = condition_queries.load_conditions([sheet.proposal])[sheet.proposal.id]
+    lines = condition_queries.load_conditions([details.proposal])[details.proposal.id]
     return [_(condition_rules.CONDITIONS[line.kind]) for line in lines if not line.met]
 
 
@@ -71,44 +71,48 @@ def proposal(code: str) -> Any:
     actor, at = get_actor_or_none(), now()
     place_entry = actor.rolls[0].entry_id if actor and actor.rolls else 0
     judge_id = actor.id if actor and actor.roles & {"officer", "district"} else 0
-    sheet = page_queries.load_proposal_page(code, place_entry, judge_id)
-    p = sheet.proposal
-    reader = actor is not None and (p.author_id == actor.person_id or is_worker(actor, p.path))
-    require(p.is_public or reader, rules.NO_PROPOSAL)
-    until = showing.deadline(sheet)
-    open_acts = showing.open_acts(sheet, actor, until, at)
-    life = showing.life(p)
-    point = point_queries.newest(p.id)
-    held = holds.Held((), ()) if p.state in FREE else holds.of_subject(p.id)
-    deferred = deferring.why(sheet)
-    text, because = (
-        withheld.told_with_reason(sheet.version, sheet.screening) if sheet.version else (None, None)
+    details = page_queries.load_proposal_page(code, place_entry, judge_id)
+    record = details.proposal
+    can_read_draft = actor is not None and (
+        record.author_id == actor.person_id or is_worker(actor, record.path)
     )
-    record_version(p.version)
+    require(record.is_public or can_read_draft, rules.NO_PROPOSAL)
+    until = showing.deadline(details)
+    open_acts = showing.open_acts(details, actor, until, at)
+    timeline = showing.life(record)
+    point = point_queries.newest(record.id)
+    held = holds.Held((), ()) if record.state in FREE else holds.of_subject(record.id)
+    deferred = deferring.why(details)
+    text, screening_reason = (
+        withheld.told_with_reason(details.version, details.screening) if details.version else (None, None)
+    )
+    record_version(record.version)
     return render_template(
         "proposals/proposal.html",
-        sheet=sheet,
-        p=p,
-        text=text or sheet.draft,
-        screened_because=because,
+        sheet=details,
+        p=record,
+        text=text or details.draft,
+        screened_because=screening_reason,
         until=until,
-        state=showing.state_words(sheet.proposal, life),
-        first=showing.held_sentence(sheet, held) or showing.first_sentence(sheet, until, at, life),
-        told=showing.told(life),
+        state=showing.state_words(details.proposal, timeline),
+        first=showing.held_sentence(details, held) or showing.first_sentence(details, until, at, timeline),
+        told=showing.told(timeline),
         open_acts=open_acts,
         supported_states=rules.OPEN_TO_SUPPORT,
         authors_states=(*rules.BEFORE_BALLOT, "screened_out"),
-        again=late.again(p, sheet.cycle.slug, at) if open_acts.own and showing.unsent(sheet, at) else None,
-        life=life,
-        appeal_until=queries.appeal_until(p) if sheet.appeal else None,
-        office_until=due_queries.with_office([p.id]).get(p.id) if sheet.appeal else None,
+        again=late.again(record, details.cycle.slug, at)
+        if open_acts.own and showing.unsent(details, at)
+        else None,
+        life=timeline,
+        appeal_until=queries.appeal_until(record) if details.appeal else None,
+        office_until=due_queries.with_office([record.id]).get(record.id) if details.appeal else None,
         at=at,
-        parts=proposal_hooks.render_proposal_sections.emit(p, actor, at),
+        parts=proposal_hooks.render_proposal_sections.emit(record, actor, at),
         point=point,
         held=holds.shown(held.objections),
         deferred=showing.said(deferred) if deferred else "",
-        lacking=_lacking(sheet, deferred.msgid) if deferred else [],
-        photos=[file for _number, file in photo_queries.of(p.id)] if sheet.has_photos else [],
+        lacking=_lacking(details, deferred.msgid) if deferred else [],
+        photos=[file for _number, file in photo_queries.of(record.id)] if details.has_photos else [],
         map=map_queries.edition(point.map_id) if point else None,
         form=PlainForm(),
         **WORDS,
@@ -119,12 +123,12 @@ def proposal(code: str) -> Any:
 @allow("proposal.read")
 def version(code: str, number: int) -> Any:
     """Show one version of a proposal and its changes from the previous one."""
-    sheet = page_queries.load_proposal_page(code)
-    new, old = page_queries.two_versions(sheet.proposal.id, number)
+    details = page_queries.load_proposal_page(code)
+    new, old = page_queries.two_versions(details.proposal.id, number)
     return render_template(
         "proposals/version.html",
-        sheet=sheet,
-        p=sheet.proposal,
+        sheet=details,
+        p=details.proposal,
         version=new,
         changes=field_changes(*withheld.redact_versions([old, new])) if old else [],
         **WORDS,

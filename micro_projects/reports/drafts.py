@@ -58,8 +58,13 @@ def write_audit_report(audit: Audit, scopes: Sequence[Scope], now: datetime) -> 
     draft.add_table(
         [_("序号"), _("总体数量"), _("样本数量"), *map(_, OUTCOMES.values())],
         [
-            [one.number, one.population, one.size, *(outcomes[one.number, result] for result in OUTCOMES)]
-            for one in audits.samples(audit.id)
+            [
+                sample.number,
+                sample.population,
+                sample.size,
+                *(outcomes[sample.number, result] for result in OUTCOMES),
+            ]
+            for sample in audits.samples(audit.id)
         ],
     )
     return _finish_audit_report(draft, scopes, queries.list_audit_findings(audit.id), now)
@@ -100,12 +105,12 @@ def _add_year(draft: Draft, scope: Scope, now: datetime) -> None:
         ]
         draft.add_table([_(label), _("项目数"), _("立项金额")], rows)
     if len(report.communities) > 1:
-        shown = ("budget", "paid", "rate", "projects", "late")
+        columns = ("budget", "paid", "rate", "projects", "late")
         draft.add_heading(_("各社区情况"), 2)
         draft.add_table(
-            [_("社区"), *(_(overview.FIGURES[name]) for name in shown)],
+            [_("社区"), *(_(overview.FIGURES[name]) for name in columns)],
             [
-                [get_place_name(place), *(overview.format_figure(summary, name) for name in shown)]
+                [get_place_name(place), *(overview.format_figure(summary, name) for name in columns)]
                 for place, summary in report.communities
             ],
         )

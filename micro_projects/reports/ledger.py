@@ -28,8 +28,12 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
 
     def list_amounts(project: rules.ProjectRow) -> Amounts:
         """Return a project's amounts from the accounts."""
-        one = accounts.get(project.code)
-        fen = (one.public + one.others, one.paid, one.retention, one.back, one.balance) if one else (0,) * 5
+        account = accounts.get(project.code)
+        fen = (
+            (account.public + account.others, account.paid, account.retention, account.back, account.balance)
+            if account
+            else (0,) * 5
+        )
         return [project.approved, project.contracted, *map(Money, fen)]
 
     title = _("%(place)s%(year)d年民生微实事项目台账", place=get_place_name(scope.place), year=scope.year)
@@ -46,7 +50,7 @@ def build_ledger(scope: Scope, at: datetime) -> list[Sheet]:
             scope,
             booked[False],
             [*agreed, _("已拨付")],
-            lambda p: [p.approved, p.contracted, p.reported_paid],
+            lambda row: [row.approved, row.contracted, row.reported_paid],
         )
         sheets.append(Sheet(_("台账导入"), title, note, *table))
     return sheets
@@ -69,19 +73,34 @@ def _build_table(
     def build_total(name: str, label: str, group: Sequence[rules.ProjectRow]) -> Row:
         """Return the row that sums a group."""
         amounts = [list_amounts(project) for project in group]
-        sums = [Money.sum(filter(None, (row[n] for row in amounts))) for n in range(len(headings))]
+        sums = [Money.sum(filter(None, (row[column] for row in amounts))) for column in range(len(headings))]
         labels = [name, label, None, _("%(n)d个项目", n=len(group))]
         return Row([*labels, *[None] * (LABEL_COLUMNS - len(labels)), *sums], highlighted=True)
 
     rows = []
-    for subdistrict, group in rules.group_rows(projects, lambda p: scope.get_subdistrict(p.place_id)).items():
+    for subdistrict, group in rules.group_rows(
+        projects, lambda project_row: scope.get_subdistrict(project_row.place_id)
+    ).items():
         name = get_place_name(subdistrict) if subdistrict.level == "subdistrict" else ""
-        for p in group:
-            names = (name, get_place_name(scope.areas[p.place_id]), p.code, p.title, _(KINDS[p.kind]))
-            procedure = _(PROCEDURES[p.simplified]) if p.batch else ""
-            state = _(STATES.get(p.state, rules.STAGES[p.stage]))
-            progress = (format_batch(p.batch), procedure, state, p.contractor, p.approved_on, p.completed_on)
-            rows.append(Row([*names, *progress, *list_amounts(p)]))
+        for project_row in group:
+            names = (
+                name,
+                get_place_name(scope.areas[project_row.place_id]),
+                project_row.code,
+                project_row.title,
+                _(KINDS[project_row.kind]),
+            )
+            procedure = _(PROCEDURES[project_row.simplified]) if project_row.batch else ""
+            state = _(STATES.get(project_row.state, rules.STAGES[project_row.stage]))
+            progress = (
+                format_batch(project_row.batch),
+                procedure,
+                state,
+                project_row.contractor,
+                project_row.approved_on,
+                project_row.completed_on,
+            )
+            rows.append(Row([*names, *progress, *list_amounts(project_row)]))
         if name:
             rows.append(build_total(name, _("小计"), group))
     return columns, [*rows, build_total(_("合计"), "", projects)]

@@ -71,8 +71,11 @@ class Overview:
 
     def sort_communities(self, figure: str, *, descending: bool) -> list[tuple[Place, rules.Summary]]:
         """Return the communities ordered by a key of `FIGURES`; those without the figure come last."""
-        known = rules.group_rows(self.communities, lambda row: getattr(row[1], figure) is not None)
-        return sorted(known[True], key=lambda row: getattr(row[1], figure), reverse=descending) + known[False]
+        by_has_figure = rules.group_rows(self.communities, lambda row: getattr(row[1], figure) is not None)
+        return (
+            sorted(by_has_figure[True], key=lambda row: getattr(row[1], figure), reverse=descending)
+            + by_has_figure[False]
+        )
 
 
 def load_overview(scope: Scope, now: datetime) -> Overview:

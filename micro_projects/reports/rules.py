@@ -109,7 +109,9 @@ def summarise(
         late=sum(project.code in late for project in projects),
         days=median_high(days) if days else None,
         turnout=divide(sum(voters for voters, _ in votes), sum(roll for _, roll in votes)),
-        satisfaction=divide(sum(p.rating_sum for p in projects), sum(p.ratings for p in projects)),
+        satisfaction=divide(
+            sum(project.rating_sum for project in projects), sum(project.ratings for project in projects)
+        ),
     )
 
 
@@ -132,8 +134,8 @@ def group_rows(rows: Iterable[Row], key: Callable[[Row], Key]) -> defaultdict[Ke
 
 def parse_month_end(text: str, year: int) -> date:
     """Return the last day of the month ``2026-06``, or of month ``6`` in `year`. Raises `Refused` otherwise."""
-    found = require_found(re.fullmatch(r"(?:((?:19|20|21)[0-9]{2})-)?(0?[1-9]|1[0-2])", text), BAD_MONTH)
-    following = date(int(found[1] or year), int(found[2]), 1) + timedelta(days=31)
+    match = require_found(re.fullmatch(r"(?:((?:19|20|21)[0-9]{2})-)?(0?[1-9]|1[0-2])", text), BAD_MONTH)
+    following = date(int(match[1] or year), int(match[2]), 1) + timedelta(days=31)
     return following.replace(day=1) - timedelta(days=1)
 
 

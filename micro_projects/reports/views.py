@@ -57,7 +57,11 @@ def find_own_area() -> Place:
 def _redirect_to_latest(endpoint: str, place: Place, *, needs_projects: bool = False) -> Any:
     """Redirect to a report on the area's latest year, or on this year if it has none."""
     years = load_years(place)
-    year = max(years, key=lambda y: (needs_projects and years[y], y), default=now().astimezone(ZONE).year)
+    year = max(
+        years,
+        key=lambda candidate: (needs_projects and years[candidate], candidate),
+        default=now().astimezone(ZONE).year,
+    )
     return redirect(url_for(endpoint, place=place.code, year=year))
 
 
@@ -67,8 +71,12 @@ def show_overview(place: str, year: int) -> str:
     """Show a year's money, progress and participation, with its communities and projects."""
     scope = load_scope(place, year)
     report = overview.load_overview(scope, now())
-    chosen = {name: request.args[name] for name in overview.BREAKDOWNS if request.args.get(name)}
-    projects = [p for p in report.projects if all(str(getattr(p, key)) == chosen[key] for key in chosen)]
+    filters = {name: request.args[name] for name in overview.BREAKDOWNS if request.args.get(name)}
+    projects = [
+        project
+        for project in report.projects
+        if all(str(getattr(project, key)) == filters[key] for key in filters)
+    ]
     sort, communities = request.args.get("sort", ""), report.communities
     if (figure := sort.removeprefix("-")) in overview.FIGURES:
         communities = report.sort_communities(figure, descending=sort.startswith("-"))
@@ -79,8 +87,8 @@ def show_overview(place: str, year: int) -> str:
         overview=overview,
         communities=communities,
         sort=sort,
-        chosen=chosen,
-        projects=_paginate(projects, "projects", scope, chosen),
+        chosen=filters,
+        projects=_paginate(projects, "projects", scope, filters),
         late=_paginate(report.late, "late", scope, {}),
         stages=rules.STAGES,
         kinds=KINDS,

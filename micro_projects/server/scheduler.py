@@ -89,16 +89,16 @@ class Beat:
 
         Exceptions are logged, and the next call retries.
         """
-        steady: Steady | None = self.app.extensions.get("steady")
-        by = measure_clock_jump(self.app)
-        if by is not None and not self.stopped:
-            log.error(LEAPT, round(by.total_seconds()))
-        self.stopped = by is not None
+        detector: Steady | None = self.app.extensions.get("steady")
+        jump = measure_clock_jump(self.app)
+        if jump is not None and not self.stopped:
+            log.error(LEAPT, round(jump.total_seconds()))
+        self.stopped = jump is not None
         if self.stopped:
             return
-        if steady:
+        if detector:
             with suppress(OSError):  # on a full disk, the previous reading is good enough
-                steady.note(read_unmoved_time(self.app.extensions["clock"]))
+                detector.note(read_unmoved_time(self.app.extensions["clock"]))
         try:
             self.work()
         except Exception:
@@ -139,9 +139,9 @@ def tick(app: Flask, alive: Callable[[], None] = lambda: None, pace: float = PAC
     after a clock jump, and `Unasked` at the end if a job failed to list its items.
     """
     require(measure_clock_jump(app) is None, CLOCK_LEAPT)
-    going = _Going(app, alive, pace)
-    done = _tick(going)
-    for name, error in going.unasked.items():
+    tick_state = _Going(app, alive, pace)
+    done = _tick(tick_state)
+    for name, error in tick_state.unasked.items():
         raise Unasked(name) from error
     return done
 
@@ -195,41 +195,41 @@ class _Going:
 _going: ContextVar[_Going] = ContextVar("tick")
 
 
-def _tick(going: _Going) -> int:
+def _tick(tick_state: _Going) -> int:
     """Run due items in rounds, oldest first, until none is left; return how many were done."""
-    left: set[tuple[str, Due]] = set()  # items not done in this pass; a new due time makes a new item
+    skipped: set[tuple[str, Due]] = set()  # items not done in this pass; a new due time makes a new item
     until: dict[str, datetime] = {}  # an item due "now" could return with a new key in every round
 
     def list_pending(at: datetime, names: set[str] | None = None) -> Pending:
         """Return the items that this pass should still try, of the named jobs or of all."""
         return [
             (due, job)
-            for due, job in _due(going, at, names)
-            if (job.name, due) not in left
-            and job.name != going.without
+            for due, job in _due(tick_state, at, names)
+            if (job.name, due) not in skipped
+            and job.name != tick_state.without
             and due.due_at <= until.get(job.name, due.due_at)
         ]
 
     previous: Pending = []  # the last round's list, unless it is stale
-    with going.app.app_context(), _set(_going, going), _set(meanwhile, None):
+    with tick_state.app.app_context(), _set(_going, tick_state), _set(meanwhile, None):
         for _ in range(MOST_ROUNDS):
-            at, heartbeat = now(), going.seen
+            at, heartbeat = now(), tick_state.seen
             pending = _list_next_round(previous, partial(list_pending, at))
             if not pending:
                 break
             for due, job in _select_oldest(pending):
-                before, done = going.done, _do(job, due)
-                paused = going.done > before
-                going.done += done
+                done_before, done = tick_state.done, _do(job, due)
+                paused = tick_state.done > done_before
+                tick_state.done += done
                 if not done:
-                    left.add((job.name, due))
+                    skipped.add((job.name, due))
                     if due.due_at == at:
                         until[job.name] = at
-                going.show_life()
+                tick_state.show_life()
                 if paused:
                     break  # a nested pass ran, so the list is stale
-            previous = pending if going.seen == heartbeat else []  # ask every job after each heartbeat
-    return going.done
+            previous = pending if tick_state.seen == heartbeat else []  # ask every job after each heartbeat
+    return tick_state.done
 
 
 def _list_next_round(previous: Pending, list_pending: Callable[[set[str] | None], Pending]) -> Pending:
@@ -262,33 +262,33 @@ def _set(variable: ContextVar[Any], value: object) -> Iterator[None]:
         variable.reset(token)
 
 
-def _due(going: _Going, at: datetime, names: set[str] | None = None) -> Pending:
+def _due(tick_state: _Going, at: datetime, names: set[str] | None = None) -> Pending:
     """Return the due items of the named jobs or of all, recording the jobs that fail to list theirs."""
     db.session.rollback()
-    every = []
-    read: Read = {}
+    items = []
+    watched_values: Read = {}
     for job in awake() if names is None else (job for job in jobs() if job.name in names):
         try:
-            found = due_of(job, at, read)
-            if found and not _must_wait(job):
-                every += [(due, job) for due in found]
+            due_items = due_of(job, at, watched_values)
+            if due_items and not _must_wait(job):
+                items += [(due, job) for due in due_items]
         except Exception as error:
             if job.name in RELIED_ON:
                 raise
             db.session.rollback()
-            going.unasked[job.name] = error
-    return every
+            tick_state.unasked[job.name] = error
+    return items
 
 
 def _must_wait(job: Job) -> bool:
     """Return whether a destructive job must wait because the database may not match the signed log; warns once."""
-    said: set[str] = current_app.extensions.setdefault("waits_for_log", set())
+    warned: set[str] = current_app.extensions.setdefault("waits_for_log", set())
     if job.name not in DESTROYING or succession.is_own(current_app.extensions["settings"]):
-        said.discard(job.name)
+        warned.discard(job.name)
         return False
-    if job.name not in said:
+    if job.name not in warned:
         log.warning(WAITS, job.name)
-        said.add(job.name)
+        warned.add(job.name)
     return True
 
 
@@ -301,23 +301,23 @@ def due_of(job: Job, at: datetime, read: Read | None = None) -> list[Due]:
     read = {} if read is None else read
     if job.turns_on not in read:
         read[job.turns_on] = job.turns_on(at)
-    quiet = current_app.extensions.setdefault("nothing_due", {})
+    idle_states = current_app.extensions.setdefault("nothing_due", {})
     state = at.replace(minute=0, second=0, microsecond=0), read[job.turns_on]
-    found = [] if quiet.get(job.name) == state else list(job.due(at))
-    if not found:
-        quiet[job.name] = state
-    return found
+    due_items = [] if idle_states.get(job.name) == state else list(job.due(at))
+    if not due_items:
+        idle_states[job.name] = state
+    return due_items
 
 
 def awake() -> list[Job]:
     """Return the scheduled jobs that may have work due, ruling out the others with one query over their SQL
     preconditions.
     """
-    told, question, names = _among(db.engine.dialect.name)
+    checked_jobs, query, names = _among(db.engine.dialect.name)
     at = now()
-    there = db.session.execute(question, {name: waiting.value(name, at) for name in names}).one()
-    asleep = {job.name for job, found in zip(told, there, strict=True) if not found}
-    return [job for job in jobs() if job.name not in asleep]
+    results = db.session.execute(query, {name: waiting.value(name, at) for name in names}).one()
+    idle = {job.name for job, has_work in zip(checked_jobs, results, strict=True) if not has_work}
+    return [job for job in jobs() if job.name not in idle]
 
 
 @cache
@@ -327,12 +327,12 @@ def _among(dialect: str) -> tuple[list[Job], TextClause, list[str]]:
 
     Constants are inlined so that SQLite uses its partial indexes, which is ten times faster.
     """
-    asked = [(job, _there(job)) for job in jobs() if job.among is not None]
-    asked.sort(key=lambda pair: _turn(pair[1]))
-    question = select(*(one.label(f"j{n}") for n, (_, one) in enumerate(asked)))
-    said = text(str(question.compile(db.engine, compile_kwargs={"literal_binds": True})))
-    names = [*said.compile().params]
-    return [job for job, _ in asked], said.bindparams(*map(waiting.parameter, names)), names
+    preconditions = [(job, _there(job)) for job in jobs() if job.among is not None]
+    preconditions.sort(key=lambda pair: _turn(pair[1]))
+    query = select(*(condition.label(f"j{index}") for index, (_, condition) in enumerate(preconditions)))
+    sql = text(str(query.compile(db.engine, compile_kwargs={"literal_binds": True})))
+    names = [*sql.compile().params]
+    return [job for job, _ in preconditions], sql.bindparams(*map(waiting.parameter, names)), names
 
 
 def _there(job: Job) -> Exists:
@@ -341,34 +341,34 @@ def _there(job: Job) -> Exists:
     return condition if isinstance(condition, Exists) else exists().where(condition)
 
 
-def _turn(there: Exists) -> tuple[bool, bool, int]:
+def _turn(precondition: Exists) -> tuple[bool, bool, int]:
     """Return the sort key of a scheduled job's SQL precondition: those with subqueries first, and among them those
     on cycles, then the shortest.
 
     SQLite reopens a subquery's tables for each row, which is slower the more cursors are already open.
     """
-    parts = set(visitors.iterate(there))
-    questions = sum(isinstance(one, Select) for one in parts)
-    return questions <= 1, Cycle.__table__.c.state not in parts, questions
+    parts = set(visitors.iterate(precondition))
+    select_count = sum(isinstance(part, Select) for part in parts)
+    return select_count <= 1, Cycle.__table__.c.state not in parts, select_count
 
 
 def _do(job: Job, due: Due) -> bool:
     """Run one due item of a scheduled job: its incremental steps, its slow preparation, then its write transaction.
     Return False if it was refused, failed (logged) or was already done.
     """
-    going = _going.get()
+    tick_state = _going.get()
     try:
         while _one_piece(job, due):
-            going.show_life()
+            tick_state.show_life()
         if job.ahead and _is_done(job, due):
             return False
-        with _set(meanwhile, partial(going.pause, job)):
-            found = [job.ahead(due)] if job.ahead else []
+        with _set(meanwhile, partial(tick_state.pause, job)):
+            prepared = [job.ahead(due)] if job.ahead else []
         with begin_write() as at:
             if _is_done(job, due):
                 return False
             _claim(DueWork(job=job.name, key=due.key, due_at=due.due_at, done_at=at))
-            job.run(due, at, *found)
+            job.run(due, at, *prepared)
     except Refused as refused:
         log.info("not yet: %s %s: %s", job.name, due.key, refused.refusal.code)
         return False
@@ -405,8 +405,8 @@ def _claim(work: DueWork) -> None:
     db.session.add(work)
     try:
         db.session.flush()
-    except IntegrityError as taken:
-        raise _Claimed from taken
+    except IntegrityError as error:
+        raise _Claimed from error
 
 
 def done_work(job: str) -> list[DueWork]:

@@ -73,35 +73,35 @@ def serve(app: Flask) -> int:
     if settings.channels:
         children.add(_fork(lambda: _a_little_later(_messenger, app)))
     print(_greeting(settings), flush=True)  # noqa: T201 - for the person who started it
-    told = False
+    stop_requested = False
 
     def stop(*_: object) -> None:
         """Signal handler: send SIGTERM to the child processes, and set the alarm that kills them if they do not
         exit in time.
         """
-        nonlocal told
-        told = True
+        nonlocal stop_requested
+        stop_requested = True
         _signal(children, signal.SIGTERM)
         signal.alarm(PATIENCE)
 
     signal.signal(signal.SIGTERM, stop)
     signal.signal(signal.SIGINT, stop)
     signal.signal(signal.SIGALRM, lambda *_: _signal(children, signal.SIGKILL))
-    failed = 0
+    exit_code = 0
     while children:
         pid, status = os.wait()
         children.discard(pid)
-        if not told:
-            failed = failed or os.waitstatus_to_exitcode(status) or 1
+        if not stop_requested:
+            exit_code = exit_code or os.waitstatus_to_exitcode(status) or 1
             stop()
-            told = False
-    return abs(failed)
+            stop_requested = False
+    return abs(exit_code)
 
 
-def _signal(children: set[int], what: signal.Signals) -> None:
+def _signal(children: set[int], signal_number: signal.Signals) -> None:
     """Send a signal to each child process."""
     for pid in children:
-        os.kill(pid, what)
+        os.kill(pid, signal_number)
 
 
 def _fork(work: Callable[[], None]) -> int:
@@ -119,8 +119,8 @@ def _run(work: Callable[[], None]) -> NoReturn:
     try:
         work()
         code = 0
-    except SystemExit as leaving:
-        code = int(leaving.code or 0)
+    except SystemExit as exit_request:
+        code = int(exit_request.code or 0)
     except BaseException:
         logging.getLogger(__name__).exception("a child process failed")
     finally:
@@ -164,7 +164,7 @@ def _web(app: Flask, settings: Settings) -> None:
     """Run Gunicorn with the configured addresses, workers and threads."""
     compiler.own_process = True
     options: dict[str, Any] = {
-        "bind": [f"{where}:{settings.port}" for where in _addresses(settings)],
+        "bind": [f"{address}:{settings.port}" for address in _addresses(settings)],
         "workers": settings.workers,
         "threads": threads(settings.database_url),
         "worker_class": "gthread",
@@ -189,18 +189,18 @@ def threads(database_url: str) -> int:
 
 def _addresses(settings: Settings) -> list[str]:
     """Return the addresses to bind: LISTEN plus loopback, which the uptime check uses."""
-    told = f"[{settings.listen}]" if ":" in settings.listen else settings.listen
-    if not told:
+    configured = f"[{settings.listen}]" if ":" in settings.listen else settings.listen
+    if not configured:
         return ["127.0.0.1"]
-    return [told] if _holds_loopback(settings.listen) else ["127.0.0.1", told]
+    return [configured] if _holds_loopback(settings.listen) else ["127.0.0.1", configured]
 
 
 def _holds_loopback(listen: str) -> bool:
     """Return whether binding `listen` already covers 127.0.0.1."""
     address = ip_address(listen)
     if address.version == 6 and address.is_unspecified:
-        with socket.socket(socket.AF_INET6) as one:
-            return not one.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
+        with socket.socket(socket.AF_INET6) as probe:
+            return not probe.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
     return address.is_unspecified or listen == "127.0.0.1"
 
 
@@ -235,24 +235,24 @@ def _clockwork(app: Flask) -> None:
     mark: Path = app.extensions["settings"].home / TICK_MARK
     watch = Watch(app, app.extensions["settings"].port)
 
-    def alive(keep_turn: Callable[[], object]) -> None:
+    def send_heartbeat(renew_lock: Callable[[], object]) -> None:
         """Heartbeat during a long scheduler pass: probe uptime, render due notice sheets, touch the readiness
         marker and keep the cluster lock.
         """
         watch.look()
         make_due(app)
         mark.touch()
-        keep_turn()
+        renew_lock()
 
-    def work() -> None:
+    def run_pass() -> None:
         """Run one scheduler pass: probe uptime and, unless another server holds the lock, run due jobs and render
         due notice sheets; then touch the readiness marker.
         """
         watch.look()
-        with app.app_context(), long_turn_if_free(db.engine, CLOCK) as keep_turn:
-            if keep_turn:
+        with app.app_context(), long_turn_if_free(db.engine, CLOCK) as renew_lock:
+            if renew_lock:
                 try:
-                    tick(app, Beat(app, partial(alive, keep_turn)))
+                    tick(app, Beat(app, partial(send_heartbeat, renew_lock)))
                 except Unasked:
                     make_due(app)
                     raise  # skip the marker, so that /readyz reports the failure
@@ -262,7 +262,7 @@ def _clockwork(app: Flask) -> None:
     logging.getLogger("apscheduler").setLevel(logging.ERROR)
     stop = _told_to_stop()
     threading.Thread(target=carrying.run, args=(app, stop), name="rolls", daemon=True).start()
-    run(Beat(app, work), TICK_SECONDS, stop)
+    run(Beat(app, run_pass), TICK_SECONDS, stop)
 
 
 def _messenger(app: Flask) -> None:

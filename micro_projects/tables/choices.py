@@ -76,7 +76,9 @@ class Choices(Mapping[str, str]):
         if not self.remembered:
             return self
         signatures = (sign_headings(sheet.rows[at]) for sheet in sheets for at in sheet.top_rows)
-        earlier = next((self.remembered[one] for one in signatures if one in self.remembered), None)
+        earlier = next(
+            (self.remembered[signature] for signature in signatures if signature in self.remembered), None
+        )
         if earlier is None:
             return self
         reassigned = set(self.columns.values()) - {"", "text"}
@@ -177,6 +179,6 @@ def letter(place: int) -> str:
 def parse_letter(letters: str) -> int:
     """Return the zero-based index of a spreadsheet column (A is 0)."""
     number = 0
-    for one in letters:
-        number = number * 26 + ord(one) - 64
+    for char in letters:
+        number = number * 26 + ord(char) - 64
     return number - 1

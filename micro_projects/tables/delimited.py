@@ -59,9 +59,9 @@ def marks(text: str) -> list[str]:
     """Return the candidate delimiters, most frequent first: only the declared one after ``sep=``, a comma if none
     occurs.
     """
-    said = _SAYS.match(text)
-    if said:
-        return [said[1]]
+    declaration = _SAYS.match(text)
+    if declaration:
+        return [declaration[1]]
     start = "\n".join(text[:100_000].splitlines()[:SEEN_FIRST])
     return sorted((mark for mark in MARKS if mark in start), key=start.count, reverse=True) or [","]
 
@@ -71,14 +71,14 @@ def cut(text: str, mark: str) -> list[list[str]]:
 
     Raises `Refused` (422) for an unclosed quote.
     """
-    said = _SAYS.match(text)
-    return list(_rows(text[said.end() :] if said else text, mark))
+    declaration = _SAYS.match(text)
+    return list(_rows(text[declaration.end() :] if declaration else text, mark))
 
 
-def _rows(text: str, mark: str) -> Iterator[list[str]]:
+def _rows(text: str, delimiter: str) -> Iterator[list[str]]:
     """Yield the CSV rows, using a sentinel line to detect an unclosed quote."""
     end = "" if text.endswith(("\n", "\r")) else "\n"
-    reader = csv.reader(io.StringIO(f"{text}{end}{_END}", newline=""), delimiter=mark)
+    reader = csv.reader(io.StringIO(f"{text}{end}{_END}", newline=""), delimiter=delimiter)
     number = 0
     try:
         for number, row in enumerate(reader, 1):
@@ -86,8 +86,8 @@ def _rows(text: str, mark: str) -> Iterator[list[str]]:
                 return
             require(not (row and row[-1].endswith(_END)), OPEN_QUOTE, row=number)
             yield [_plain(cell) if cell[:2] == '="' else cell for cell in row]
-    except csv.Error as wrong:
-        raise Refused(OPEN_QUOTE, row=number + 1) from wrong
+    except csv.Error as error:
+        raise Refused(OPEN_QUOTE, row=number + 1) from error
 
 
 def _plain(cell: str) -> str:

@@ -108,14 +108,18 @@ def _score(column: Column, heading: str, cells: Sequence[Value]) -> int:
 def compare_heading(heading: str, known: tuple[str, ...]) -> int:
     """Return how closely `heading` resembles the best of the `known` headings; 0 if not at all."""
     name = normalize_heading(heading[:60])
-    names = [normalize_heading(one) for one in known]
+    names = [normalize_heading(candidate) for candidate in known]
     # bilingual headings (姓名 Name) and alternatives (街道/乡镇)
     forms = {name, re.sub("[a-z.]+", "", name), *map(normalize_heading, re.split("[/／、]", heading[:60]))}
-    if ({_FILLER.sub("", form) for form in forms} - {""}) & {_FILLER.sub("", one) for one in names}:
+    if ({_FILLER.sub("", form) for form in forms} - {""}) & {
+        _FILLER.sub("", candidate) for candidate in names
+    }:
         return SAME
-    if any(len(one) > 1 and one in name and len(name) <= len(one) + 4 for one in names):
+    if any(
+        len(candidate) > 1 and candidate in name and len(name) <= len(candidate) + 4 for candidate in names
+    ):
         return CONTAINS
-    return SIMILAR if any(SequenceMatcher(None, name, one).ratio() >= 0.6 for one in names) else 0
+    return SIMILAR if any(SequenceMatcher(None, name, candidate).ratio() >= 0.6 for candidate in names) else 0
 
 
 def _mostly(cells: Sequence[Value], test: Callable[[Value], object]) -> bool:

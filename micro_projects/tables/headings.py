@@ -118,19 +118,23 @@ def find(book: Workbook, table: Table, told: Mapping[str, str]) -> Headings:
         choices = Choices.of(told).recall(sheets)
         required = {key for key in table.needed if not choices.meanings.get(key, {}).get("")}
         located = [locate(sheet, table, choices) for sheet in _named(select_sheets(sheets, choices), table)]
-        whole = [found for found in located if required <= found.places.keys()]
-        if len(whole) > 1:
-            filled = [found for found in whole if any(any(c != "" for c in r) for r in _below(found))]
-            whole = filled or whole[:1]
-        found = max(whole or located, key=_rank)
-        found = replace(found, layouts=describe_sheets(sheets, found))
-        if len(whole) > 1:
-            raise refuse_several([one.sheet for one in whole], found.layouts)
-        if whole:
-            require_no_doubts(found, table)
-            return found
-        if best is None or _rank(found) > _rank(best):
-            best = found
+        complete = [headings for headings in located if required <= headings.places.keys()]
+        if len(complete) > 1:
+            with_data = [
+                headings
+                for headings in complete
+                if any(any(cell != "" for cell in row) for row in _below(headings))
+            ]
+            complete = with_data or complete[:1]
+        headings = max(complete or located, key=_rank)
+        headings = replace(headings, layouts=describe_sheets(sheets, headings))
+        if len(complete) > 1:
+            raise refuse_several([candidate.sheet for candidate in complete], headings.layouts)
+        if complete:
+            require_no_doubts(headings, table)
+            return headings
+        if best is None or _rank(headings) > _rank(best):
+            best = headings
     assert best is not None
     raise _missing(table, required, best)
 
@@ -146,7 +150,7 @@ def select_sheets(sheets: tuple[Sheet, ...], choices: Choices) -> tuple[Sheet, .
 
 def refuse_several(sheets: Sequence[Sheet], layouts: Sequence[Layout]) -> Refused:
     """Return the error that asks which of several matching sheets to read."""
-    unread = [Layout(one.sheet, choices=one.choices) for one in layouts]
+    unread = [Layout(layout.sheet, choices=layout.choices) for layout in layouts]
     return Refused(SEVERAL_SHEETS, sheets="、".join(sheet.name for sheet in sheets), layouts=unread)
 
 
@@ -162,44 +166,52 @@ def offer_layouts(layouts: Sequence[Layout]) -> Iterator[None]:
 
 def require_no_doubts(found: Headings, table: Table) -> None:
     """Raise `Refused` if the user must decide about a column."""
-    for place, key in found.doubts.items():
-        heading = found.written.get(place, letter(place))
-        column, known = table.by_key[key].heading, len(found.places)
-        raise Refused(WHICH_COLUMN, heading=heading, column=column, known=known, layouts=found.layouts)
+    for position, key in found.doubts.items():
+        heading = found.written.get(position, letter(position))
+        column, matched_count = table.by_key[key].heading, len(found.places)
+        raise Refused(
+            WHICH_COLUMN, heading=heading, column=column, known=matched_count, layouts=found.layouts
+        )
 
 
 def locate(sheet: Sheet, table: Table, choices: Choices) -> Headings:
     """Return the sheet's likeliest heading row, with its columns matched by choice, name or guess."""
     required = set(table.needed)
-    known = _on(sheet, table.names, required) if choices.get_heading_row(sheet) is None else None
-    if known and required and required <= known.places.keys():
-        candidates = [known]
+    name_match = _on(sheet, table.names, required) if choices.get_heading_row(sheet) is None else None
+    if name_match and required and required <= name_match.places.keys():
+        candidates = [name_match]
     else:
         candidates = list_candidates(sheet, table, choices)
-        candidates = [known, *candidates] if known and len(known.places) > 1 else candidates
-    return max((_complete(_with_units(one), table, choices) for one in candidates), key=_rank)
+        candidates = [name_match, *candidates] if name_match and len(name_match.places) > 1 else candidates
+    return max((_complete(_with_units(candidate), table, choices) for candidate in candidates), key=_rank)
 
 
 def list_candidates(sheet: Sheet, table: Table, choices: Choices) -> list[Headings]:
     """Return the rows, and pairs of rows, that are shaped like headings; or else the sheet without headings."""
-    counts = {at: sum(1 for cell in sheet.rows[at] if str(cell).strip()) for at in sheet.top_rows}
-    wide = [at for at, count in counts.items() if 2 * count >= max(counts.values())]
-    number = choices.get_heading_row(sheet)
-    if number is None:
-        rows = [at for at in wide if is_like_headings(sheet.rows[at])][:4]
+    counts = {
+        row_index: sum(1 for cell in sheet.rows[row_index] if str(cell).strip())
+        for row_index in sheet.top_rows
+    }
+    wide_rows = [row_index for row_index, count in counts.items() if 2 * count >= max(counts.values())]
+    chosen_row = choices.get_heading_row(sheet)
+    if chosen_row is None:
+        rows = [row_index for row_index in wide_rows if is_like_headings(sheet.rows[row_index])][:4]
         # Below rows with ID numbers or amounts, a row of plain words is data or a signature.
-        start = next((at for at in wide if _is_record(sheet.rows[at], max(counts.values()))), None)
-        rows = [at for at in rows if start is None or at < start]
+        start = next(
+            (row_index for row_index in wide_rows if _is_record(sheet.rows[row_index], max(counts.values()))),
+            None,
+        )
+        rows = [row_index for row_index in rows if start is None or row_index < start]
     else:
-        rows = [number - 1] if number else []
-    found = []
-    for at in rows:
-        two = _two(sheet, at, table.names)
-        if two and _is_second_heading_row(sheet.rows[at], sheet.rows[at + 1]):
-            found.append(two)
-        found.append(_one(sheet, at, table.names))
-    first = next((at for at, count in counts.items() if count > 1), 0)
-    return found or [Headings(sheet, first, first, {}, {})]
+        rows = [chosen_row - 1] if chosen_row else []
+    candidates = []
+    for row_index in rows:
+        double_row = _two(sheet, row_index, table.names)
+        if double_row and _is_second_heading_row(sheet.rows[row_index], sheet.rows[row_index + 1]):
+            candidates.append(double_row)
+        candidates.append(_one(sheet, row_index, table.names))
+    first = next((row_index for row_index, count in counts.items() if count > 1), 0)
+    return candidates or [Headings(sheet, first, first, {}, {})]
 
 
 def is_like_headings(row: Sequence[Value]) -> bool:
@@ -217,39 +229,49 @@ def _is_record(row: Sequence[Value], widest: int) -> bool:
 
 def _is_second_heading_row(above: Sequence[Value], below: Sequence[Value]) -> bool:
     """Return whether `below` subdivides headings of `above`: each row has words where the other has none."""
-    upper, lower = ({at for at in range(len(row)) if _text(row, at)} for row in (above, below))
-    return bool(upper - lower and lower - upper) and all(at + 1 in lower - upper for at in upper & lower)
+    upper, lower = (
+        {position for position in range(len(row)) if _text(row, position)} for row in (above, below)
+    )
+    return bool(upper - lower and lower - upper) and all(
+        position + 1 in lower - upper for position in upper & lower
+    )
 
 
-def _rank(found: Headings) -> int:
+def _rank(headings: Headings) -> int:
     """Return how well a candidate heading row fits; a known heading counts twice as much as a guess."""
-    return 2 * len(found.places) - len(found.guessed)
+    return 2 * len(headings.places) - len(headings.guessed)
 
 
-def _complete(found: Headings, table: Table, choices: Choices) -> Headings:
+def _complete(headings: Headings, table: Table, choices: Choices) -> Headings:
     """Apply the user's column choices to a candidate heading row, then guess the remaining columns."""
-    chosen = choices.match_columns(found.sheet.name, found.written)
-    chosen = {place: key if key in table.by_key else "" for place, key in chosen.items()}
-    free = {place: name for place, name in found.written.items() if place not in chosen}
+    chosen = choices.match_columns(headings.sheet.name, headings.written)
+    chosen = {position: key if key in table.by_key else "" for position, key in chosen.items()}
+    unassigned = {position: name for position, name in headings.written.items() if position not in chosen}
     names = {name: match for name, match in table.names.items() if match[0] not in chosen.values()}
-    named = _placed(found.sheet, found.first, found.below, {at: (name,) for at, name in free.items()}, names)
-    places, twice = dict(named.places), list(named.twice)
-    for place, key in chosen.items():
-        if key and places.setdefault(key, place) != place:
-            twice.append((places[key], place))
-    samples = guessing.sample_columns(found.sheet, found.below)
-    unknown = {
-        place: name
-        for place, name in (free if found.written else dict.fromkeys(samples, "")).items()
-        if place not in chosen and normalize_heading(name) not in {*NUMBERED, *table.names}
+    name_match = _placed(
+        headings.sheet,
+        headings.first,
+        headings.below,
+        {position: (name,) for position, name in unassigned.items()},
+        names,
+    )
+    places, duplicates = dict(name_match.places), list(name_match.twice)
+    for position, key in chosen.items():
+        if key and places.setdefault(key, position) != position:
+            duplicates.append((places[key], position))
+    samples = guessing.sample_columns(headings.sheet, headings.below)
+    unmatched = {
+        position: name
+        for position, name in (unassigned if headings.written else dict.fromkeys(samples, "")).items()
+        if position not in chosen and normalize_heading(name) not in {*NUMBERED, *table.names}
     }
-    guesses, doubts = guessing.guess_columns(table, places, unknown, samples)
-    letters = {place: f"@{letter(place)}" for place in (*chosen, *unknown)}
+    guesses, doubts = guessing.guess_columns(table, places, unmatched, samples)
+    letters = {position: f"@{letter(position)}" for position in (*chosen, *unmatched)}
     return replace(
-        found,
+        headings,
         places=places | guesses,
-        written=dict(sorted({**letters, **found.written}.items())),
-        twice=tuple(twice),
+        written=dict(sorted({**letters, **headings.written}.items())),
+        twice=tuple(duplicates),
         chosen=chosen,
         guessed=tuple(guesses),
         doubts=doubts,
@@ -270,37 +292,39 @@ def describe(found: Headings) -> Layout:
     """Return how a sheet was understood, for the user to check and change."""
     sheet, samples = found.sheet, guessing.sample_columns(found.sheet, found.below)
     # "text:2" is one of several columns that are read as "text"
-    keys = {place: key.partition(":")[0] for key, place in found.places.items()} | dict(found.chosen)
+    keys = {position: key.partition(":")[0] for key, position in found.places.items()} | dict(found.chosen)
     counts = Counter(map(fold_heading, found.written.values()))
     guessed = {found.places[key] for key in found.guessed}
     unnamed = set(range(guessing.WIDEST)) - found.written.keys()
     for row in _below(found):  # a stray remark without a heading may be anywhere
-        for place in unnamed.intersection(range(len(row))):
-            if row[place] != "":
-                samples.setdefault(place, [row[place]])
+        for position in unnamed.intersection(range(len(row))):
+            if row[position] != "":
+                samples.setdefault(position, [row[position]])
     columns = []
-    for place in sorted({*found.written, *samples})[: guessing.WIDEST]:
-        heading = found.written.get(place, "")
-        label = heading if counts[fold_heading(heading)] == 1 and len(heading) < 80 else f"@{letter(place)}"
-        shown = list(dict.fromkeys(kinds.as_text(cell)[:24] for cell in samples.get(place, ())))[:2]
+    for position in sorted({*found.written, *samples})[: guessing.WIDEST]:
+        heading = found.written.get(position, "")
+        label = (
+            heading if counts[fold_heading(heading)] == 1 and len(heading) < 80 else f"@{letter(position)}"
+        )
+        examples = list(dict.fromkeys(kinds.as_text(cell)[:24] for cell in samples.get(position, ())))[:2]
         columns.append(
             SourceColumn(
                 label,
                 "" if heading.startswith("@") else heading[:80],
-                keys.get(place, ""),
-                shown,
-                chosen=place in found.chosen,
-                guessed=place in guessed,
-                suggestion=found.doubts.get(place, ""),
+                keys.get(position, ""),
+                examples,
+                chosen=position in found.chosen,
+                guessed=position in guessed,
+                suggestion=found.doubts.get(position, ""),
             )
         )
-    headed = found.below > found.first
+    has_headings = found.below > found.first
     return Layout(
         sheet.name,
         READ,
         found.choices,
-        found.first + 1 if headed else 0,
-        sign_headings(sheet.rows[found.first]) if headed else "",
+        found.first + 1 if has_headings else 0,
+        sign_headings(sheet.rows[found.first]) if has_headings else "",
         columns,
         bool(sheet.hidden or sheet.struck),
     )
@@ -309,20 +333,22 @@ def describe(found: Headings) -> Layout:
 def is_units(row: Sequence[Value]) -> bool:
     """Return whether a row contains only units or hints such as 必填 (required)."""
     filled = [cell.strip() for cell in row if isinstance(cell, str) and cell.strip()]
-    empty = sum(1 for cell in row if cell == "" or (isinstance(cell, str) and not cell.strip()))
-    return bool(filled) and len(filled) + empty == len(row) and all(map(_UNIT.fullmatch, filled))
+    empty_count = sum(1 for cell in row if cell == "" or (isinstance(cell, str) and not cell.strip()))
+    return bool(filled) and len(filled) + empty_count == len(row) and all(map(_UNIT.fullmatch, filled))
 
 
-def _with_units(found: Headings) -> Headings:
+def _with_units(headings: Headings) -> Headings:
     """Merge a following row of units, if any, into the headings, appending money units such as 万元."""  # zh only
-    if found.below >= len(found.sheet.rows) or not is_units(found.sheet.rows[found.below]):
-        return found
-    units = found.sheet.rows[found.below]
-    written = {
-        place: f"{name}({units[place]})" if place < len(units) and _MONEY.search(str(units[place])) else name
-        for place, name in found.written.items()
+    if headings.below >= len(headings.sheet.rows) or not is_units(headings.sheet.rows[headings.below]):
+        return headings
+    units = headings.sheet.rows[headings.below]
+    heading_texts = {
+        position: f"{name}({units[position]})"
+        if position < len(units) and _MONEY.search(str(units[position]))
+        else name
+        for position, name in headings.written.items()
     }
-    return replace(found, below=found.below + 1, written=written)
+    return replace(headings, below=headings.below + 1, written=heading_texts)
 
 
 def with_unit(found: Headings, place: int) -> str:
@@ -333,12 +359,12 @@ def with_unit(found: Headings, place: int) -> str:
     above = rows[:-2] if rows and is_units(rows[-1]) else rows[:-1]
     if _OWN_UNIT.search(without_limit(name)) or other_unit(name) or not above:
         return name
-    over = next(filter(None, (_text(above[-1], at) for at in range(place, -1, -1))), "")
+    group_heading = next(filter(None, (_text(above[-1], position) for position in range(place, -1, -1))), "")
     # a label with its own amount, not a group heading
     if any(_FIGURE.fullmatch(str(cell)) for cell in above[-1]):
-        over = ""
+        group_heading = ""
     notes = "\n".join(" ".join(map(str, row)) for row in reversed(above))
-    unit = _UNIT_OF_GROUP.search(over) or _UNIT_OF_ALL.search(notes)
+    unit = _UNIT_OF_GROUP.search(group_heading) or _UNIT_OF_ALL.search(notes)
     return f"{name}({unit[1]})" if unit else name
 
 
@@ -346,14 +372,14 @@ def is_in_yuan(sheet: Sheet, row: int, place: int) -> bool:
     """Return whether the column headed at (`row`, `place`) is in yuan, that is, no other unit is named in or near
     the heading.
     """  # zh only
-    found = _with_units(Headings(sheet, row, row + 1, {}, {place: _text(sheet.rows[row], place)}))
-    heading = with_unit(found, place)
+    headings = _with_units(Headings(sheet, row, row + 1, {}, {place: _text(sheet.rows[row], place)}))
+    heading = with_unit(headings, place)
     return not other_unit(heading) and not _NOT_YUAN.search(without_limit(heading))
 
 
-def _below(found: Headings) -> Iterable[Sequence[Value]]:
+def _below(headings: Headings) -> Iterable[Sequence[Value]]:
     """Return the sheet's rows below the headings."""
-    return found.sheet.rows[found.below :]
+    return headings.sheet.rows[headings.below :]
 
 
 def _named(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
@@ -364,25 +390,27 @@ def _named(sheets: tuple[Sheet, ...], table: Table) -> tuple[Sheet, ...]:
 
 def _missing(table: Table, required: set[str], best: Headings) -> Refused:
     """Return the error that lists the required columns missing from the best heading row."""
-    found = best.places.keys()
-    missing = "、".join(c.heading for c in table.columns if c.key in required and c.key not in found)
-    wanted = "、".join(column.heading for column in table.columns)
-    if not found or best.below == best.first:
-        return Refused(NO_HEADINGS, missing=missing, wanted=wanted, layouts=best.layouts)
-    there = "、".join(name[:20] for name in [*best.written.values()][:20])
+    matched = best.places.keys()
+    missing = "、".join(
+        column.heading for column in table.columns if column.key in required and column.key not in matched
+    )
+    expected = "、".join(column.heading for column in table.columns)
+    if not matched or best.below == best.first:
+        return Refused(NO_HEADINGS, missing=missing, wanted=expected, layouts=best.layouts)
+    present = "、".join(name[:20] for name in [*best.written.values()][:20])
     headings = [
         name
-        for place, name in best.written.items()
-        if place not in best.places.values() and normalize_heading(name) not in NUMBERED
+        for position, name in best.written.items()
+        if position not in best.places.values() and normalize_heading(name) not in NUMBERED
     ]
     return Refused(
         NO_COLUMN,
         row=best.first + 1,
         missing=missing,
-        there=there,
-        wanted=wanted,
+        there=present,
+        wanted=expected,
         headings=headings,
-        known=len(found) - len(best.guessed),
+        known=len(matched) - len(best.guessed),
         layouts=best.layouts,
     )
 
@@ -390,78 +418,92 @@ def _missing(table: Table, required: set[str], best: Headings) -> Refused:
 def _on(sheet: Sheet, names: Mapping[str, tuple[str, int]], required: set[str]) -> Headings | None:
     """Return the sheet's first heading row with all required columns, else the best partial match, else None."""
     best: Headings | None = None
-    for at in sheet.top_rows:
-        found = _one(sheet, at, names)
-        two = _two(sheet, at, names)
-        alone = 0 if _of_others(sheet, at) else len(found.places)
-        if two and len(two.places) > max(alone, len(_one(sheet, at + 1, names).places)):
-            found = two  # two rows match more columns than either alone, so the upper one is not just a title
-        if found.places and (best is None or len(found.places) > len(best.places)):
-            best = found
+    for row_index in sheet.top_rows:
+        headings = _one(sheet, row_index, names)
+        double_row = _two(sheet, row_index, names)
+        single_row_matches = 0 if _of_others(sheet, row_index) else len(headings.places)
+        if double_row and len(double_row.places) > max(
+            single_row_matches, len(_one(sheet, row_index + 1, names).places)
+        ):
+            headings = double_row  # two rows match more columns than either alone, so the upper one is not just a title
+        if headings.places and (best is None or len(headings.places) > len(best.places)):
+            best = headings
         if best and required and required <= best.places.keys():
             return best
     return best
 
 
-def _one(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings:
-    """Match the cells of sheet row `at`, as a single heading row, to the known column `names`; return the headings
+def _one(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings:
+    """Match the cells of sheet row `row_index`, as a single heading row, to the known column `names`; return the headings
     found.
     """
-    written = {
-        place: cell for place, cell in enumerate(sheet.rows[at]) if isinstance(cell, str) and cell.strip()
+    heading_texts = {
+        position: cell
+        for position, cell in enumerate(sheet.rows[row_index])
+        if isinstance(cell, str) and cell.strip()
     }
-    cells = {place: (cell,) for place, cell in written.items()}
-    return _placed(sheet, at, at + 1, cells | _of_others(sheet, at - 1), names)
+    cells = {position: (cell,) for position, cell in heading_texts.items()}
+    return _placed(sheet, row_index, row_index + 1, cells | _of_others(sheet, row_index - 1), names)
 
 
-def _two(sheet: Sheet, at: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
-    """Read rows `at` and `at + 1` as a two-row heading, or return None if they cannot be one.
+def _two(sheet: Sheet, row_index: int, names: Mapping[str, tuple[str, int]]) -> Headings | None:
+    """Read rows `row_index` and `at + 1` as a two-row heading, or return None if they cannot be one.
 
     An upper cell applies to all the columns it spans, as a prefix or a suffix of their headings.
     """
-    if at + 1 >= len(sheet.rows):
+    if row_index + 1 >= len(sheet.rows):
         return None
-    above, below = sheet.rows[at], sheet.rows[at + 1]
+    above, below = sheet.rows[row_index], sheet.rows[row_index + 1]
     if all(cell != "" for cell in above) or any(_is_data(cell) for cell in below):
         return None
     joined: dict[int, tuple[str, ...]] = {}
-    over = ""
-    for place in range(max(len(above), len(below))):
-        top, under = _text(above, place), _text(below, place)
-        over = top or over
-        if under:
-            joined[place] = (over + under, under, under + over, *([top] if top else []))
+    group_heading = ""
+    for position in range(max(len(above), len(below))):
+        top, subheading = _text(above, position), _text(below, position)
+        group_heading = top or group_heading
+        if subheading:
+            joined[position] = (
+                group_heading + subheading,
+                subheading,
+                subheading + group_heading,
+                *([top] if top else []),
+            )
         elif top:
-            joined[place] = (top,)
-    return _placed(sheet, at, at + 2, joined | _of_others(sheet, at), names)
+            joined[position] = (top,)
+    return _placed(sheet, row_index, row_index + 2, joined | _of_others(sheet, row_index), names)
 
 
-def _of_others(sheet: Sheet, at: int) -> dict[int, tuple[str]]:
-    """Return combined headings, by column index, for personal data that row `at` attributes to another person.
+def _of_others(sheet: Sheet, row_index: int) -> dict[int, tuple[str]]:
+    """Return combined headings, by column index, for personal data that row `row_index` attributes to another person.
 
     For example, a spouse's name must not be matched as the resident's own.
     """
-    if not 0 <= at < len(sheet.rows) - 1:
+    if not 0 <= row_index < len(sheet.rows) - 1:
         return {}
-    above, below = sheet.rows[at], sheet.rows[at + 1]
+    above, below = sheet.rows[row_index], sheet.rows[row_index + 1]
     if _says_who_sent_it(above, below):
         return {}
-    whose: dict[int, str] = {}
-    for place in range(len(above)):
-        if _ANOTHER.fullmatch(over := normalize_heading(above[place])) and _text(below, place):
-            merged = (right + 1 for start, (_, right) in sheet.merged if start == (at, place))
-            beside = (other for other in range(place + 1, len(above)) if _text(above, other))
-            whose |= dict.fromkeys(range(place, next(merged, next(beside, len(below)))), over)
-    said = [
-        normalize_heading(_text(below, place) or _text(above, place))
-        for place in range(max(len(above), len(below)))
+    owners: dict[int, str] = {}
+    for position in range(len(above)):
+        if _ANOTHER.fullmatch(group_heading := normalize_heading(above[position])) and _text(below, position):
+            merge_ends = (right + 1 for start, (_, right) in sheet.merged if start == (row_index, position))
+            next_positions = (other for other in range(position + 1, len(above)) if _text(above, other))
+            owners |= dict.fromkeys(
+                range(position, next(merge_ends, next(next_positions, len(below)))), group_heading
+            )
+    labels = [
+        normalize_heading(_text(below, position) or _text(above, position))
+        for position in range(max(len(above), len(below)))
     ]
-    named = {whose.get(place, "") for place, name in enumerate(said) if _NAME.fullmatch(name)}
-    own = min((one for one in named if not one or one.startswith("户主")), default=None)  # zh only
+    name_owners = {owners.get(position, "") for position, name in enumerate(labels) if _NAME.fullmatch(name)}
+    primary_owner = min(
+        (owner for owner in name_owners if not owner or owner.startswith("户主")), default=None
+    )  # zh only
     return {
-        place: (over + _text(below, place),)
-        for place, over in whose.items()
-        if own not in (None, over) and _PERSONAL.search(normalize_heading(_text(below, place)))
+        position: (group_heading + _text(below, position),)
+        for position, group_heading in owners.items()
+        if primary_owner not in (None, group_heading)
+        and _PERSONAL.search(normalize_heading(_text(below, position)))
     }
 
 
@@ -469,14 +511,16 @@ def _says_who_sent_it(above: Sequence[Value], below: Sequence[Value]) -> bool:
     """Return whether `above` is a sender or contact line rather than the upper half of a two-row heading."""
     if any(_is_data(cell) or re.search("[:：]", str(cell)) for cell in above):
         return True
-    filled = [place for place in range(len(above)) if _text(above, place)]
-    after = [
-        normalize_heading(_text(above, place + 1))
-        for place in filled
-        if normalize_heading(above[place]) == "联系人"
+    filled = [position for position in range(len(above)) if _text(above, position)]
+    contact_cells = [
+        normalize_heading(_text(above, position + 1))
+        for position in filled
+        if normalize_heading(above[position]) == "联系人"
     ]  # zh only
-    named = any(one and not _ANOTHER.fullmatch(one) and not _GROUP.search(one) for one in after)
-    return named and all(_text(below, place) for place in filled)
+    names_contact = any(
+        label and not _ANOTHER.fullmatch(label) and not _GROUP.search(label) for label in contact_cells
+    )
+    return names_contact and all(_text(below, position) for position in filled)
 
 
 def _is_data(cell: Value) -> bool:
@@ -484,9 +528,9 @@ def _is_data(cell: Value) -> bool:
     return not isinstance(cell, str) or _NUMBER.search(cell) is not None
 
 
-def _text(row: Sequence[Value], at: int) -> str:
+def _text(row: Sequence[Value], position: int) -> str:
     """Return the stripped text at a column index, or "" if the cell is absent or not text."""
-    cell = row[at] if at < len(row) else ""
+    cell = row[position] if position < len(row) else ""
     return cell.strip() if isinstance(cell, str) else ""
 
 
@@ -501,18 +545,18 @@ def _placed(
     duplicates.
     """
     ranks: dict[str, tuple[int, int]] = {}
-    twice: list[tuple[int, int]] = []
-    written: dict[int, str] = {}
-    for place, ways in cells.items():
-        said = next((way for way in ways if normalize_heading(way) in names), ways[0])
-        written[place] = " ".join(said.split())
-        key, rank = names.get(normalize_heading(said), ("", 0))
-        if not key or (_OF_ANOTHER.search(said) and "本人" not in said):  # zh only
+    duplicates: list[tuple[int, int]] = []
+    heading_texts: dict[int, str] = {}
+    for position, variants in cells.items():
+        heading = next((variant for variant in variants if normalize_heading(variant) in names), variants[0])
+        heading_texts[position] = " ".join(heading.split())
+        key, rank = names.get(normalize_heading(heading), ("", 0))
+        if not key or (_OF_ANOTHER.search(heading) and "本人" not in heading):  # zh only
             continue
-        before = ranks.get(key)
-        if before and before[0] == rank:
-            twice.append((before[1], place))
-        elif before is None or rank < before[0]:
-            ranks[key] = (rank, place)
-    places = {key: place for key, (_, place) in ranks.items()}
-    return Headings(sheet, first, below, places, written, tuple(twice))
+        previous = ranks.get(key)
+        if previous and previous[0] == rank:
+            duplicates.append((previous[1], position))
+        elif previous is None or rank < previous[0]:
+            ranks[key] = (rank, position)
+    positions = {key: position for key, (_, position) in ranks.items()}
+    return Headings(sheet, first, below, positions, heading_texts, tuple(duplicates))

@@ -48,16 +48,16 @@ def find_struck_styles(styles: bytes) -> set[bytes]:
     if not _STRIKE.search(styles):
         return set()
     fonts = _split(_inside(styles, b"fonts"), b"font")
-    struck = {b"%d" % n for n, (_, font) in enumerate(fonts) if _STRIKE.search(font)}
+    struck = {b"%d" % index for index, (_, font) in enumerate(fonts) if _STRIKE.search(font)}
     formats = _split(_inside(styles, b"cellXfs"), b"xf")
-    return {b"%d" % n for n, (style, _) in enumerate(formats) if style.get(b"fontId") in struck}
+    return {b"%d" % index for index, (style, _) in enumerate(formats) if style.get(b"fontId") in struck}
 
 
 def find_struck_strings(strings: bytes) -> set[bytes]:
     """Return the numbers of an XLSX file's shared strings that contain struck-out text."""
     if b"strike" not in strings:
         return set()
-    return {b"%d" % n for n, (_, text) in enumerate(_split(strings, b"si")) if _STRIKE.search(text)}
+    return {b"%d" % index for index, (_, text) in enumerate(_split(strings, b"si")) if _STRIKE.search(text)}
 
 
 def scan_xlsx(body: bytes, styles: set[bytes], strings: set[bytes]) -> RowMarks:
@@ -70,10 +70,14 @@ def scan_xlsx(body: bytes, styles: set[bytes], strings: set[bytes]) -> RowMarks:
                 marks.hidden[int(number) - 1] = reason
     if styles or strings or b"strike" in body:
         for cell, content in _split(body, b"c"):
-            shared = _VALUE.search(content) if strings and cell.get(b"t") == b"s" else None
-            struck = cell.get(b"s") in styles or (shared and shared[1] in strings) or _STRIKE.search(content)
-            if struck and (at := _CELL.fullmatch(cell.get(b"r", b""))):
-                marks.struck.setdefault(int(at[2]) - 1, []).append(parse_letter(at[1].decode()))
+            shared_string = _VALUE.search(content) if strings and cell.get(b"t") == b"s" else None
+            struck = (
+                cell.get(b"s") in styles
+                or (shared_string and shared_string[1] in strings)
+                or _STRIKE.search(content)
+            )
+            if struck and (reference := _CELL.fullmatch(cell.get(b"r", b""))):
+                marks.struck.setdefault(int(reference[2]) - 1, []).append(parse_letter(reference[1].decode()))
     return marks
 
 
@@ -98,11 +102,11 @@ def scan_ods(body: bytes) -> Iterator[RowMarks]:
 
 def _find_struck_ods_cells(row: bytes, styles: set[bytes]) -> Iterator[int]:
     """Yield the indexes of an ODS row's cells that have, or contain text in, one of the styles."""
-    place = 0
+    position = 0
     for cell, content in _split(row, b"(?:covered-)?table-cell"):
         if styles & {cell.get(b"style-name"), *re.findall(rb'style-name="([^"]*)', content)}:
-            yield place
-        place += int(cell.get(b"number-columns-repeated", 1))
+            yield position
+        position += int(cell.get(b"number-columns-repeated", 1))
 
 
 def scan_xls(data: bytes) -> Mapping[str, RowMarks] | None:
@@ -113,14 +117,18 @@ def scan_xls(data: bytes) -> Mapping[str, RowMarks] | None:
         book = xlrd.open_workbook(
             file_contents=data, formatting_info=True, ragged_rows=True, logfile=io.StringIO()
         )
-        styles = {n for n, style in enumerate(book.xf_list) if book.font_list[style.font_index].struck_out}
-        found = {}
+        styles = {
+            index for index, style in enumerate(book.xf_list) if book.font_list[style.font_index].struck_out
+        }
+        marks_by_sheet = {}
         for sheet in book.sheets():
-            marks = RowMarks({n: HIDDEN for n, row in sheet.rowinfo_map.items() if row.hidden})
-            for n in range(sheet.nrows if styles else 0):
-                if struck := [at for at, cell in enumerate(sheet.row(n)) if cell.xf_index in styles]:
-                    marks.struck[n] = struck
-            found[sheet.name] = marks
+            marks = RowMarks({index: HIDDEN for index, row in sheet.rowinfo_map.items() if row.hidden})
+            for index in range(sheet.nrows if styles else 0):
+                if struck := [
+                    position for position, cell in enumerate(sheet.row(index)) if cell.xf_index in styles
+                ]:
+                    marks.struck[index] = struck
+            marks_by_sheet[sheet.name] = marks
     except Exception:  # xlrd raises all kinds of errors on exports whose values calamine reads well
         return None
-    return found
+    return marks_by_sheet

@@ -106,7 +106,7 @@ def is_like_date(typed: str) -> bool:
     return _LIKE_DATE.fullmatch(typed) is not None
 
 
-def _as_text(value: Value, written: ColumnFormat) -> tuple[str, bool]:
+def _as_text(value: Value, column_format: ColumnFormat) -> tuple[str, bool]:
     """Return an identifier cell as text, and whether it was certainly stored as text.
 
     Raises `CellError` if a spreadsheet turned it into a date or scientific notation.
@@ -115,11 +115,11 @@ def _as_text(value: Value, written: ColumnFormat) -> tuple[str, bool]:
         raise CellError(BECAME_DATE, _day_words(value))
     if isinstance(value, int | float) and abs(value) >= 1e15:
         raise CellError(LOST, f"{value:.5E}")
-    typed = compact(value)
-    bare = typed.lstrip(_APOSTROPHES)
-    if EXPONENT.fullmatch(bare):
-        raise CellError(LOST, bare)
-    return bare, len(bare) < len(typed) or (written.typed and isinstance(value, str))
+    cell_text = compact(value)
+    stripped = cell_text.lstrip(_APOSTROPHES)
+    if EXPONENT.fullmatch(stripped):
+        raise CellError(LOST, stripped)
+    return stripped, len(stripped) < len(cell_text) or (column_format.typed and isinstance(value, str))
 
 
 def _day_words(value: date) -> str:
@@ -127,14 +127,14 @@ def _day_words(value: date) -> str:
     return value.isoformat()[:10]
 
 
-def _identity(value: Value, written: ColumnFormat) -> str:
+def _identity(value: Value, column_format: ColumnFormat) -> str:
     """Parse an ID number, verifying a national one's check digit; "" for a placeholder. Raises `CellError`."""
-    bare, sure = _as_text(value, written)
-    if bare.casefold() in _NONE:
+    stripped, stored_as_text = _as_text(value, column_format)
+    if stripped.casefold() in _NONE:
         return ""
-    number = bare.upper().removesuffix(".0").replace("(", "").replace(")", "")
+    number = stripped.upper().removesuffix(".0").replace("(", "").replace(")", "")
     if RESIDENT_ID.fullmatch(number):
-        if number.endswith("000") and not sure:
+        if number.endswith("000") and not stored_as_text:
             raise CellError(CUT)
         total = sum(int(digit) * weight for digit, weight in zip(number, _WEIGHTS, strict=False))
         if "10X98765432"[total % 11] != number[17]:
@@ -148,27 +148,27 @@ def telephone(typed: str) -> str:
     """Normalise a phone number (11 digits for a mobile, a dash after a landline's area code); return "" if it is
     invalid.
     """
-    bare = typed.removesuffix(".0")
-    digits = re.sub(r"[\-()]", "", bare)
+    stripped = typed.removesuffix(".0")
+    digits = re.sub(r"[\-()]", "", stripped)
     mobile, landline = _MOBILE.fullmatch(digits), _LANDLINE.fullmatch(digits)
     if mobile:
         return mobile[1]
     if landline:
         return f"{landline[1]}-{landline[2]}"
-    return bare if _OTHER_PHONE.fullmatch(bare) else ""
+    return stripped if _OTHER_PHONE.fullmatch(stripped) else ""
 
 
-def _phone(value: Value, written: ColumnFormat) -> str:
+def _phone(value: Value, column_format: ColumnFormat) -> str:
     """Parse a single phone number; "" for a placeholder. Raises `CellError` if it is invalid."""
-    bare, _ = _as_text(value, written)
-    if bare.casefold() in _NONE:
+    stripped, _ = _as_text(value, column_format)
+    if stripped.casefold() in _NONE:
         return ""
     if _TWO_APART.search(str(value)):
         raise CellError(TWO_PHONES, text.clean_line(str(value)))
-    number = telephone(bare.lstrip("=@"))
+    number = telephone(stripped.lstrip("=@"))
     if not number:
-        several = [part for part in re.split(r"[/、,;|]|或", bare) if telephone(part)]  # zh only
-        raise CellError(TWO_PHONES if len(several) > 1 else NOT_PHONE, bare)
+        phone_numbers = [part for part in re.split(r"[/、,;|]|或", stripped) if telephone(part)]  # zh only
+        raise CellError(TWO_PHONES if len(phone_numbers) > 1 else NOT_PHONE, stripped)
     return number
 
 
@@ -178,16 +178,16 @@ def _day(value: Value, _: ColumnFormat) -> date:
         return value.date()
     if isinstance(value, date):
         return value
-    typed = text.normalize_width(text.clean_line(str(value))).lstrip(_APOSTROPHES)
-    match = _DATE.fullmatch(compact(value) if isinstance(value, int | float) else typed)
+    cell_text = text.normalize_width(text.clean_line(str(value))).lstrip(_APOSTROPHES)
+    match = _DATE.fullmatch(compact(value) if isinstance(value, int | float) else cell_text)
     if match:
-        if match[3] and _FURTHER_DAY.match(typed, match.end(3)):
-            raise CellError(SEVERAL_DAYS, typed)
+        if match[3] and _FURTHER_DAY.match(cell_text, match.end(3)):
+            raise CellError(SEVERAL_DAYS, cell_text)
         try:
             return date(*(int(part) for part in match.groups() if part))
         except ValueError:
             pass  # no such day
-    raise CellError(why_no_day(typed, WHICH_DAY, DAY_COUNT, NOT_DAY), typed)
+    raise CellError(why_no_day(cell_text, WHICH_DAY, DAY_COUNT, NOT_DAY), cell_text)
 
 
 def why_no_day(typed: str, which: str, counted: str, other: str) -> str:
@@ -197,9 +197,9 @@ def why_no_day(typed: str, which: str, counted: str, other: str) -> str:
     return which if _YEAR_LAST.fullmatch(typed) else counted if _COUNTED.fullmatch(typed) else other
 
 
-def _day_or(words: frozenset[str], value: Value, written: ColumnFormat) -> date | None:
-    """Parse a date, or return None if the cell is one of `words`."""
-    return None if isinstance(value, str) and compact(value) in words else _day(value, written)
+def _day_or(placeholders: frozenset[str], value: Value, column_format: ColumnFormat) -> date | None:
+    """Parse a date, or return None if the cell is one of `placeholders`."""
+    return None if isinstance(value, str) and compact(value) in placeholders else _day(value, column_format)
 
 
 def money(value: Value, heading: str = "") -> Money | None:
@@ -207,89 +207,89 @@ def money(value: Value, heading: str = "") -> Money | None:
 
     Returns None for a placeholder such as a dash or slash; raises `CellError` if it is invalid.
     """
-    typed = compact(value)
-    if _NO_AMOUNT.fullmatch(typed):
+    cell_text = compact(value)
+    if _NO_AMOUNT.fullmatch(cell_text):
         return None
     _require_one(value, NOT_AMOUNT)
-    bare = typed.lstrip(_APOSTROPHES)
-    below = bare.startswith(("-", "¥-")) or (bare.startswith("(") and bare.endswith(")"))
-    scale = _scale(bare.strip("()"), heading)
-    bare = bare.strip("()").lstrip("+-").lstrip("¥").lstrip("+-").removesuffix("元")  # zh only
+    stripped = cell_text.lstrip(_APOSTROPHES)
+    is_negative = stripped.startswith(("-", "¥-")) or (stripped.startswith("(") and stripped.endswith(")"))
+    scale = _scale(stripped.strip("()"), heading)
+    stripped = stripped.strip("()").lstrip("+-").lstrip("¥").lstrip("+-").removesuffix("元")  # zh only
     if isinstance(value, float):
-        bare = f"{abs(value):.6f}".rstrip("0").rstrip(".")
-    match = _SUM.fullmatch(bare.removesuffix("万"))  # zh only
+        stripped = f"{abs(value):.6f}".rstrip("0").rstrip(".")
+    match = _SUM.fullmatch(stripped.removesuffix("万"))  # zh only
     if not match or isinstance(value, bool | date):
-        raise CellError(NOT_AMOUNT, typed)
+        raise CellError(NOT_AMOUNT, cell_text)
     cents = match[2] or ""
     fen, rest = divmod(int(match[1].replace(",", "") + cents) * 100 * scale, 10 ** len(cents))
     if rest:
-        raise CellError(NOT_AMOUNT, typed)
-    return Money(-fen if below else fen)
+        raise CellError(NOT_AMOUNT, cell_text)
+    return Money(-fen if is_negative else fen)
 
 
-def _require_one(value: Value, why: str) -> None:
+def _require_one(value: Value, message: str) -> None:
     """Raise `CellError` if the cell holds two separate numbers."""
     if isinstance(value, str) and _TWO_NUMBERS.search(value):
-        raise CellError(why, text.clean_line(value))
+        raise CellError(message, text.clean_line(value))
 
 
-def _scale(typed: str, heading: str) -> int:
+def _scale(cell_text: str, heading: str) -> int:
     """Return the multiplier to yuan from the cell's unit, else the heading's.
 
     Raises `CellError` for an unsupported unit.
     """  # zh only
-    if other := other_unit(heading):
-        raise CellError(OTHER_UNIT, other)
-    if typed.endswith(("万", "元")):  # zh only
-        return _WAN if "万" in typed else 1  # zh only
+    if unsupported_unit := other_unit(heading):
+        raise CellError(OTHER_UNIT, unsupported_unit)
+    if cell_text.endswith(("万", "元")):  # zh only
+        return _WAN if "万" in cell_text else 1  # zh only
     unit = re.sub("(?<=元)[/／].*", "", without_limit(heading))  # zh only
     return _WAN if "万" in unit else 1000 if "千元" in unit else 1  # zh only
 
 
-def _amount(value: Value, written: ColumnFormat) -> Money | None:
+def _amount(value: Value, column_format: ColumnFormat) -> Money | None:
     """Parse an amount using the unit in the column's heading."""
-    return money(value, written.heading)
+    return money(value, column_format.heading)
 
 
 def _whole(value: Value, _: ColumnFormat) -> int:
     """Parse a non-negative integer. Raises `CellError` if it is invalid or a spreadsheet corrupted it."""
-    typed = compact(value).lstrip(_APOSTROPHES)
-    if isinstance(value, date) or _LIKE_DATE.fullmatch(typed):
-        raise CellError(BECAME_DATE, _day_words(value) if isinstance(value, date) else typed)
-    if EXPONENT.fullmatch(typed):
-        raise CellError(LOST, typed)
+    cell_text = compact(value).lstrip(_APOSTROPHES)
+    if isinstance(value, date) or _LIKE_DATE.fullmatch(cell_text):
+        raise CellError(BECAME_DATE, _day_words(value) if isinstance(value, date) else cell_text)
+    if EXPONENT.fullmatch(cell_text):
+        raise CellError(LOST, cell_text)
     _require_one(value, NOT_WHOLE)
-    match = _SUM.fullmatch(typed)
+    match = _SUM.fullmatch(cell_text)
     if not match or (match[2] or "").strip("0") or isinstance(value, bool):
-        raise CellError(NOT_WHOLE, typed)
+        raise CellError(NOT_WHOLE, cell_text)
     return int(match[1].replace(",", ""))
 
 
-def _household(value: Value, written: ColumnFormat) -> str:
+def _household(value: Value, column_format: ColumnFormat) -> str:
     """Parse a household number. Raises `CellError` if a spreadsheet turned it into a date."""
-    bare, sure = _as_text(value, written)
-    if not sure and _LIKE_DATE.fullmatch(bare):
-        raise CellError(BECAME_DATE, bare)
-    return bare.removesuffix(".0")
+    stripped, stored_as_text = _as_text(value, column_format)
+    if not stored_as_text and _LIKE_DATE.fullmatch(stripped):
+        raise CellError(BECAME_DATE, stripped)
+    return stripped.removesuffix(".0")
 
 
 def _name(value: Value, _: ColumnFormat) -> str:
     """Parse a person's name, dropping remarks such as （户主）. Raises `CellError` if it is invalid."""
     if not isinstance(value, str):
         raise CellError(NOT_NAME, value)
-    typed = standardize_characters(text.clean_line(value)).lstrip(_APOSTROPHES)
-    name = _CHINESE_GAP.sub("", _KNOWN_REMARK.sub("", typed))
+    cell_text = standardize_characters(text.clean_line(value)).lstrip(_APOSTROPHES)
+    name = _CHINESE_GAP.sub("", _KNOWN_REMARK.sub("", cell_text))
     if not _NAME.fullmatch(name):
-        raise CellError(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, typed)
+        raise CellError(NAME_REMARK if re.search(r"[(（\[【]", name) else NOT_NAME, cell_text)
     return name
 
 
-def _account(value: Value, written: ColumnFormat) -> str:
+def _account(value: Value, column_format: ColumnFormat) -> str:
     """Parse a bank account number, removing dashes. Raises `CellError` if it is invalid."""
-    bare, _ = _as_text(value, written)
-    number = bare.replace("-", "").removesuffix(".0")
+    stripped, _ = _as_text(value, column_format)
+    number = stripped.replace("-", "").removesuffix(".0")
     if not re.fullmatch(r"[0-9A-Za-z*]{4,40}", number):
-        raise CellError(NOT_ACCOUNT, bare)
+        raise CellError(NOT_ACCOUNT, stripped)
     return number
 
 
@@ -307,18 +307,24 @@ def as_text(value: Value) -> str:
     return text.clean_line(str(value)).lstrip("'")
 
 
-def _chosen(choices: Mapping[str, Any], shown: str, without: str, value: Value, _: ColumnFormat) -> Any:
-    """Return the value of the choice that the cell names. Raises `CellError` listing `shown` if there is none."""
-    typed = _folded(value, without)
-    if typed not in choices:
-        raise CellError(NOT_CHOICE, _text(value, _), choices=shown)
-    return choices[typed]
+def _chosen(
+    choices: Mapping[str, Any], choice_labels: str, ignored_chars: str, value: Value, _: ColumnFormat
+) -> Any:
+    """Return the value of the choice that the cell names. Raises `CellError` listing `choice_labels` if there is none."""
+    cell_text = _folded(value, ignored_chars)
+    if cell_text not in choices:
+        raise CellError(NOT_CHOICE, _text(value, _), choices=choice_labels)
+    return choices[cell_text]
 
 
-def _folded(word: Value, without: str) -> str:
-    """Normalise a choice word for comparison, dropping the characters in `without`."""
-    plain = compact(word).casefold().replace("~", "-")
-    return "".join(c for c in (plain[:1] if re.fullmatch(r"\d\.0+", plain) else plain) if c not in without)
+def _folded(word: Value, ignored_chars: str) -> str:
+    """Normalise a choice word for comparison, dropping the characters in `ignored_chars`."""
+    normalized = compact(word).casefold().replace("~", "-")
+    return "".join(
+        char
+        for char in (normalized[:1] if re.fullmatch(r"\d\.0+", normalized) else normalized)
+        if char not in ignored_chars
+    )
 
 
 def choice(choices: Mapping[str, Any], blank: Any = None, without: str = "") -> Kind:
@@ -326,28 +332,28 @@ def choice(choices: Mapping[str, Any], blank: Any = None, without: str = "") -> 
 
     The first word for each value is its display label.
     """
-    shown: dict[Any, str] = {}
-    for word, chosen in choices.items():
-        shown.setdefault(chosen, word)
-    folded = {_folded(word, without): chosen for word, chosen in choices.items()}
+    labels: dict[Any, str] = {}
+    for word, value in choices.items():
+        labels.setdefault(value, word)
+    folded = {_folded(word, without): value for word, value in choices.items()}
     # Yes, no and digits fill all sorts of columns, so they do not identify one.
     typical = {word for word in folded if not word.isascii()} - set("是否有无√×")  # zh only
     return Kind(
-        partial(_chosen, folded, "、".join(shown.values()), without),
+        partial(_chosen, folded, "、".join(labels.values()), without),
         blank,
-        words=shown,
+        words=labels,
         looks=(lambda typed: _folded(typed, without) in typical) if typical else None,
     )
 
 
-def day_or(*words: str) -> Kind:
+def day_or(*placeholders: str) -> Kind:
     """Return a cell type for a date, where any of `words` means None."""
-    return Kind(partial(_day_or, frozenset(words)), None)
+    return Kind(partial(_day_or, frozenset(placeholders)), None)
 
 
 def checked(read: Callable[[str], Any], blank: Any = "") -> Kind:
     """Return a cell type that passes the cleaned text to `read`, which may raise `CellError`."""
-    return Kind(lambda value, written: read(_text(value, written)), blank)
+    return Kind(lambda value, column_format: read(_text(value, column_format)), blank)
 
 
 def is_national_id(typed: str) -> bool:

@@ -40,11 +40,11 @@ def sheets(text: str) -> tuple[Sheet, ...]:
     reader = _Tables()
     reader.feed(text)
     reader.close()
-    found = [table for table in reader.tables if any(any(row) for row in table.rows)]
-    require(found, NO_TABLE)
+    tables = [table for table in reader.tables if any(any(row) for row in table.rows)]
+    require(tables, NO_TABLE)
     return tuple(
-        Sheet(str(n) if len(found) > 1 else "", rows, merged, hidden=marks.hidden, struck=marks.struck)
-        for n, (rows, merged, _, marks) in enumerate(found, 1)
+        Sheet(str(number) if len(tables) > 1 else "", rows, merged, hidden=marks.hidden, struck=marks.struck)
+        for number, (rows, merged, _, marks) in enumerate(tables, 1)
     )
 
 
@@ -70,7 +70,7 @@ class _Tables(HTMLParser):
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         """Start a table, row or cell, or add a line break."""
-        said = dict(attrs)
+        attributes = dict(attrs)
         if tag in ("table", "ss:table"):
             self._end_cell()
             self._open.append(_Table([], [], {}, RowMarks()))
@@ -78,13 +78,13 @@ class _Tables(HTMLParser):
             return
         elif tag in _ROWS:
             self._end_cell()
-            self._begin_row(_number(said.get("ss:index"), 0))
+            self._begin_row(_number(attributes.get("ss:index"), 0))
         elif tag in _CELLS and self._open[-1].rows:
             self._end_cell()
-            self._begin_cell(said)
+            self._begin_cell(attributes)
         elif tag == "br" and self._cell is not None:
             self._cell.append("\n")
-        self._mark(tag, said)
+        self._mark(tag, attributes)
 
     def _mark(self, tag: str, attributes: dict[str, str | None]) -> None:
         """Record that the element hides the current row or strikes out its text."""
@@ -95,28 +95,30 @@ class _Tables(HTMLParser):
         if rows and (tag in ("s", "strike", "del") or "line-through" in style):
             marks.struck.setdefault(len(rows) - 1, []).extend(range(26) if tag in _ROWS else [len(rows[-1])])
 
-    def _begin_row(self, at: int) -> None:
-        """Start a row, padding with empty rows up to the one-based index `at` if it is given."""
+    def _begin_row(self, row_number: int) -> None:
+        """Start a row, padding with empty rows up to the one-based index `row_number` if it is given."""
         rows = self._open[-1].rows
-        while at and len(rows) < at - 1 and len(rows) < MOST_CELLS:
+        while row_number and len(rows) < row_number - 1 and len(rows) < MOST_CELLS:
             rows.append([])
         rows.append([])
 
-    def _begin_cell(self, said: dict[str, str | None]) -> None:
-        """Start an HTML table cell with the attributes `said`, skipping columns spanned from above and recording
+    def _begin_cell(self, attributes: dict[str, str | None]) -> None:
+        """Start an HTML table cell with the attributes `attributes`, skipping columns spanned from above and recording
         any merge.
         """
         rows, merged, spanned, _ = self._open[-1]
         row, top = rows[-1], len(rows) - 1
-        at = min(_number(said.get("ss:index"), 0), WIDEST)
-        while spanned.get(len(row), -1) >= top or len(row) < at - 1:
+        column_number = min(_number(attributes.get("ss:index"), 0), WIDEST)
+        while spanned.get(len(row), -1) >= top or len(row) < column_number - 1:
             row.append("")
-        down = _number(said.get("rowspan"), 1 + _number(said.get("ss:mergedown"), 0)) or 1
-        across = _number(said.get("colspan"), 1 + _number(said.get("ss:mergeacross"), 0)) or 1
-        self._span, bottom = min(across, WIDEST), top + down - 1
-        if down > 1:
-            spanned |= {len(row) + n: bottom for n in range(self._span)}
-        if down > 1 or across > 1:
+        row_span = _number(attributes.get("rowspan"), 1 + _number(attributes.get("ss:mergedown"), 0)) or 1
+        column_span = (
+            _number(attributes.get("colspan"), 1 + _number(attributes.get("ss:mergeacross"), 0)) or 1
+        )
+        self._span, bottom = min(column_span, WIDEST), top + row_span - 1
+        if row_span > 1:
+            spanned |= {len(row) + offset: bottom for offset in range(self._span)}
+        if row_span > 1 or column_span > 1:
             merged.append(((top, len(row)), (bottom, len(row) + self._span - 1)))
         self._cell = []
 
@@ -144,6 +146,6 @@ class _Tables(HTMLParser):
             self.tables.append(self._open.pop())
 
 
-def _number(typed: str | None, default: int) -> int:
+def _number(text: str | None, default: int) -> int:
     """Parse a numeric attribute, or return `default` if it is absent or invalid."""
-    return int(typed) if typed and typed.isascii() and typed.isdigit() and len(typed) < 8 else default
+    return int(text) if text and text.isascii() and text.isdigit() and len(text) < 8 else default

@@ -117,7 +117,7 @@ class Read:
     @property
     def sheet(self) -> str:
         """The name of the sheet that was read."""
-        return next((one.sheet for one in self.layouts if one.kind), "")
+        return next((layout.sheet for layout in self.layouts if layout.kind), "")
 
 
 def read(book: Workbook, table: Table, told: Mapping[str, str] | None = None) -> Read:
@@ -145,14 +145,19 @@ def read_below(at: Headings, table: Table) -> Read:
 def list_mapping_notes(layouts: Sequence[Layout], table: Table) -> list[Note]:
     """Return the notes on guessed columns, remembered choices and unread sheets."""
     notes = []
-    others = "、".join(one.sheet for one in layouts if not one.kind)
-    for layout in (one for one in layouts if one.kind):
+    unread_sheets = "、".join(sheet_layout.sheet for sheet_layout in layouts if not sheet_layout.kind)
+    for layout in (sheet_layout for sheet_layout in layouts if sheet_layout.kind):
         notes += [Note(RECALLED)] if layout.choices.recalled else []
-        notes += [Note(OTHER_SHEETS, {"sheet": layout.sheet, "sheets": others})] if others else []
+        notes += (
+            [Note(OTHER_SHEETS, {"sheet": layout.sheet, "sheets": unread_sheets})] if unread_sheets else []
+        )
         notes += [
-            Note(GUESSED, {"heading": one.heading or one.label, "column": table.by_key[one.key].heading})
-            for one in layout.columns
-            if one.guessed or (one.chosen and one.key and layout.choices.recalled)
+            Note(
+                GUESSED,
+                {"heading": column.heading or column.label, "column": table.by_key[column.key].heading},
+            )
+            for column in layout.columns
+            if column.guessed or (column.chosen and column.key and layout.choices.recalled)
         ]
     return notes
 
@@ -164,21 +169,21 @@ class _Reader:
         """Prepare to parse a sheet's rows as `table`, below the headings located in `at`."""
         self.at, self.table = at, table
         self.columns = [
-            (column, place, ColumnFormat(headings.with_unit(at, place), at.sheet.typed))
+            (column, position, ColumnFormat(headings.with_unit(at, position), at.sheet.typed))
             for column in table.columns
-            if (place := at.places.get(column.key)) is not None
+            if (position := at.places.get(column.key)) is not None
         ]
-        known = {place for _, place, _ in self.columns}
+        mapped_positions = {position for _, position, _ in self.columns}
         self.width = max(
             max(at.written, default=0) + 1, 0 if at.sheet.typed else len(at.sheet.rows[at.below - 1])
         )
         self.counted = {
-            p for p, name in at.written.items() if normalize_heading(name) in headings.NUMBERED
-        } - known
+            position for position, name in at.written.items() if normalize_heading(name) in headings.NUMBERED
+        } - mapped_positions
         self.unknown = {
-            place: name
-            for place, name in at.written.items()
-            if place not in known | self.counted and place not in at.chosen
+            position: name
+            for position, name in at.written.items()
+            if position not in mapped_positions | self.counted and position not in at.chosen
         }
         self.constants = [
             column
@@ -212,46 +217,53 @@ class _Reader:
         rows = [row for row in self.at.sheet.rows[self.at.below :] if any(row) and not is_foot(row[0])]
         lengths = Counter(map(len, rows))
         last = self.width - 1
-        needed = any(at == last and one.required and not one.may_be_empty for one, at, _ in self.columns)
-        if needed or (len(rows) > 2 and all(_cell(row, last) for row in rows)):
+        last_is_required = any(
+            position == last and column.required and not column.may_be_empty
+            for column, position, _ in self.columns
+        )
+        if last_is_required or (len(rows) > 2 and all(_cell(row, last) for row in rows)):
             return max(lengths, default=0)
         return next((length for length, count in lengths.items() if count > max(1, len(rows) / 2)), 0)
 
     def _merged(self) -> dict[tuple[int, int], Value]:
         """Return the values that vertically merged cells give to their lower rows, by (row, column)."""
-        merging = {place for column, place, _ in self.columns if column.kind.merges}
+        mergeable_positions = {position for column, position, _ in self.columns if column.kind.merges}
         return {
             (row, left): _cell(self.at.sheet.rows[top], left)
             for (top, left), (bottom, _right) in self.at.sheet.merged
-            if top >= self.at.below and left in merging
+            if top >= self.at.below and left in mergeable_positions
             for row in range(top + 1, min(bottom + 1, len(self.at.sheet.rows)))
         }
 
     def row(self, number: int, row: Sequence[Value]) -> None:
         """Parse one row and record it as data, as skipped (total, footer, repeated heading) or as faults."""
         filled = [
-            place for place, cell in enumerate(row) if place not in self.counted and not _is_blank(cell)
+            position
+            for position, cell in enumerate(row)
+            if position not in self.counted and not _is_blank(cell)
         ]
         if not filled:
             return
         if self._is_left_out(number, filled):
             self._remember_cells(row, filled)
             return
-        if self._is_heading(row) or _is_surely_foot([row[place] for place in filled]):
+        if self._is_heading(row) or _is_surely_foot([row[position] for position in filled]):
             self.passed.append(number)
             if len(filled) > 1 and _ONLY_TOTAL.fullmatch(str(row[filled[1]])):
                 self.opened[filled[0]] = row[filled[0]]
             return
-        cells, wrong = self._parse(number, row, filled)
-        counts = any(place in self.counted and is_foot(row[place]) for place in range(min(2, len(row))))
-        slip = len(wrong) == 1 and sum(map(bool, cells.values())) >= 3
-        if counts or (wrong and self._is_beside_the_point(number, row, filled, slip)):
+        cells, faults = self._parse(number, row, filled)
+        is_footer = any(
+            position in self.counted and is_foot(row[position]) for position in range(min(2, len(row)))
+        )
+        has_single_error = len(faults) == 1 and sum(map(bool, cells.values())) >= 3
+        if is_footer or (faults and self._is_beside_the_point(number, row, filled, has_single_error)):
             self.passed.append(number)
             return
         self._remember_cells(row, filled)
-        beside = list(self._beside(number, row, filled))
-        if beside or wrong:
-            self.faults += beside or wrong
+        stray_faults = list(self._beside(number, row, filled))
+        if stray_faults or faults:
+            self.faults += stray_faults or faults
             return
         self.before = {key: value != "" for key, value in cells.items()}
         self.opened = {}
@@ -259,75 +271,77 @@ class _Reader:
 
     def _remember_cells(self, row: Sequence[Value], filled: Sequence[int]) -> None:
         """Record a record's cells, to which a ditto below it refers even if the record is left out."""
-        self.above |= {place: row[place] for place in filled if row[place] != DITTO}
+        self.above |= {position: row[position] for position in filled if row[position] != DITTO}
 
     def _is_left_out(self, number: int, filled: Sequence[int]) -> bool:
         """Return whether the user or the sheet's formatting excludes the row, and note it."""
         sheet = self.at.sheet
         reason, struck = sheet.hidden.get(number), set(sheet.struck.get(number, ())).intersection(filled)
         # A struck-out phone number is out of date; a struck-out name removes the person.
-        naming = self.at.places.get("name", self.columns[0][1] if self.columns else 0)
-        if struck and (naming in struck or 2 * len(struck) > len(filled)):
+        name_position = self.at.places.get("name", self.columns[0][1] if self.columns else 0)
+        if struck and (name_position in struck or 2 * len(struck) > len(filled)):
             reason = reason or STRUCK
         if number in self.skipped:
-            why = SKIPPED
+            message = SKIPPED
         elif reason and self.at.choices.hidden != READ:
-            why = LEFT_OUT[reason]
+            message = LEFT_OUT[reason]
         elif reason or struck:
-            why = READ_ANYWAY
+            message = READ_ANYWAY
         else:
             return False
-        self.noted.setdefault((why, ""), []).append(number + 1)
-        return why != READ_ANYWAY
+        self.noted.setdefault((message, ""), []).append(number + 1)
+        return message != READ_ANYWAY
 
     def _parse(
         self, number: int, row: Sequence[Value], filled: Sequence[int]
     ) -> tuple[dict[str, Any], list[Fault]]:
         """Return a row's values by column key, and the faults of its invalid cells."""
-        given: list[tuple[Column, Value, ColumnFormat]] = []
-        for column, place, written in self.columns:
-            cell = row[place] if place in filled else self.shared.get((number, place), _NOTHING)
-            if place < filled[0] and column.may_be_empty and column.kind.merges:
-                cell = self.opened.get(place, cell)  # a sub-district named only beside its subtotal
-            given.append((column, cell, written))
-        given += [(column, _NOTHING, ColumnFormat(column.heading)) for column in self.constants]
-        cells, wrong = {}, []
-        for column, cell, written in given:
+        inputs: list[tuple[Column, Value, ColumnFormat]] = []
+        for column, position, column_format in self.columns:
+            cell = row[position] if position in filled else self.shared.get((number, position), _NOTHING)
+            if position < filled[0] and column.may_be_empty and column.kind.merges:
+                cell = self.opened.get(position, cell)  # a sub-district named only beside its subtotal
+            inputs.append((column, cell, column_format))
+        inputs += [(column, _NOTHING, ColumnFormat(column.heading)) for column in self.constants]
+        cells, faults = {}, []
+        for column, cell, column_format in inputs:
             try:
-                cells[column.key] = self._value(column, self._replace(column, cell), written)
-            except CellError as no:
+                cells[column.key] = self._value(column, self._replace(column, cell), column_format)
+            except CellError as error:
                 heading = self.at.written.get(self.at.places.get(column.key, -1), column.heading)
-                typed, options = kinds.as_text(cell), tuple(column.kind.words.values())
-                if no.why == EMPTY_BELOW and column.kind.merges and column.kind is not kinds.NAME:
+                cell_text, options = kinds.as_text(cell), tuple(column.kind.words.values())
+                if error.why == EMPTY_BELOW and column.kind.merges and column.kind is not kinds.NAME:
                     options = (DITTO, *options)
-                key = column.key if typed or options else ""
-                wrong.append(Fault(number + 1, no.why, {"column": heading, **no.facts}, key, typed, options))
-        return cells, wrong
+                key = column.key if cell_text or options else ""
+                faults.append(
+                    Fault(number + 1, error.why, {"column": heading, **error.facts}, key, cell_text, options)
+                )
+        return cells, faults
 
     def _replace(self, column: Column, cell: Value) -> Value:
         """Return what the user said the cell means, or else the cell; for a ditto, the cell above."""
         meanings = self.at.choices.meanings.get(column.key)
-        if meanings and (typed := kinds.as_text(cell)) in meanings:
-            cell = self.replaced[column.heading, typed] = meanings[typed]
+        if meanings and (cell_text := kinds.as_text(cell)) in meanings:
+            cell = self.replaced[column.heading, cell_text] = meanings[cell_text]
         if cell == DITTO and column.kind.merges:
             return self.above.get(self.at.places.get(column.key, -1), _NOTHING)
         return cell
 
     def _is_beside_the_point(
-        self, number: int, row: Sequence[Value], filled: Sequence[int], slip: bool
+        self, number: int, row: Sequence[Value], filled: Sequence[int], has_single_error: bool
     ) -> bool:
         """Return whether a spreadsheet row that failed to parse is a total, signature, remark or merged title, and
         so can be skipped.
 
-        `slip` means only one cell was invalid.
+        `has_single_error` means only one cell was invalid.
         """
-        starts = (next(cell for cell in row if cell != ""), row[filled[0]])
-        like_a_row = slip and not any(is_foot(row[place]) for place in filled[1:])
-        if any(is_foot(cell, like_a_row=like_a_row) for cell in starts):
+        first_cells = (next(cell for cell in row if cell != ""), row[filled[0]])
+        like_a_row = has_single_error and not any(is_foot(row[position]) for position in filled[1:])
+        if any(is_foot(cell, like_a_row=like_a_row) for cell in first_cells):
             return True
         return len(filled) == 1 and (number in self.bands or _SENTENCE.match(str(row[filled[0]])) is not None)
 
-    def _value(self, column: Column, cell: Value, written: ColumnFormat) -> Any:
+    def _value(self, column: Column, cell: Value, column_format: ColumnFormat) -> Any:
         """Parse one cell. Raises `CellError` if it is invalid, a formula error, or empty but required."""
         if cell == "" or (isinstance(cell, str) and not cell.strip()):
             if column.required and not column.may_be_empty:
@@ -337,7 +351,7 @@ class _Reader:
             raise CellError(NO_RESULT)
         if isinstance(cell, str) and cell[0] == "#" and cell.strip() in _ERRORS:
             raise CellError(SPOILT, cell)
-        return column.kind.read(cell, written)
+        return column.kind.read(cell, column_format)
 
     def _is_heading(self, row: Sequence[Value]) -> bool:
         """Return whether the row repeats the headings, as at the top of each printed page."""
@@ -345,8 +359,9 @@ class _Reader:
             self.at.first < self.at.below
             and (row == self.at.sheet.rows[self.at.first] or row == self.at.sheet.rows[self.at.below - 1])
         ) or all(
-            place < len(row) and normalize_heading(row[place]) == normalize_heading(written.heading)
-            for _, place, written in self.columns
+            position < len(row)
+            and normalize_heading(row[position]) == normalize_heading(column_format.heading)
+            for _, position, column_format in self.columns
         )
 
     def _beside(self, number: int, row: Sequence[Value], filled: Sequence[int]) -> Iterator[Fault]:
@@ -358,13 +373,13 @@ class _Reader:
         ):
             yield Fault(number + 1, TOO_WIDE, {"typed": "，".join(map(str, row[self.width - 1 :]))[:40]})
             return
-        for place in filled:
-            if place >= self.width or place in self.bare:
-                facts = {"cell": f"{letter(place)}{number + 1}", "typed": str(row[place])[:40]}
+        for position in filled:
+            if position >= self.width or position in self.bare:
+                facts = {"cell": f"{letter(position)}{number + 1}", "typed": str(row[position])[:40]}
                 yield Fault(number + 1, NO_HEADING if self.at.sheet.typed else TOO_WIDE, facts)
-            elif place in self.unknown:
-                self.filled.setdefault(place, number)
-                if self.table.warn_about and (remark := self.table.warn_about.search(str(row[place]))):
+            elif position in self.unknown:
+                self.filled.setdefault(position, number)
+                if self.table.warn_about and (remark := self.table.warn_about.search(str(row[position]))):
                     self.noted.setdefault((REMARKED, remark[0]), []).append(number + 1)
 
     def result(self) -> Read:
@@ -378,27 +393,32 @@ class _Reader:
                 _cell(row, first) != _cell(row, second) != "" for row in self.at.sheet.rows[self.at.below :]
             ):
                 raise Refused(TWICE, heading=self.at.written[second])
-        headings = [self.unknown[place] for place in sorted(self.filled)]
+        headings = [self.unknown[position] for position in sorted(self.filled)]
         unread = "、".join(heading[:40] for heading in headings)
         require(not (self.table.strict and unread), UNKNOWN, heading=unread, headings=headings)
         notes = list_mapping_notes(self.at.layouts, self.table)
         notes += [] if self.at.sheet.formatting_known else [Note(NO_FORMATTING)]
         notes += [
-            Note(why, {"rows": format_rows(numbers), "typed": typed})
-            for (why, typed), numbers in self.noted.items()
+            Note(message, {"rows": format_rows(numbers), "typed": cell_text})
+            for (message, cell_text), numbers in self.noted.items()
         ]
         notes += [
-            Note(REPLACED if typed else FILLED, {"column": column, "typed": typed, "meant": meant})
-            for (column, typed), meant in self.replaced.items()
+            Note(
+                REPLACED if cell_text else FILLED,
+                {"column": column, "typed": cell_text, "meant": replacement},
+            )
+            for (column, cell_text), replacement in self.replaced.items()
         ]
         notes += [Note(UNREAD, {"heading": unread})] if unread else []
-        shared = {place for _, place in self.shared}
-        notes += [Note(SHARED, {"heading": self.at.written[place]}) for place in sorted(shared)]
+        merged_positions = {position for _, position in self.shared}
+        notes += [
+            Note(SHARED, {"heading": self.at.written[position]}) for position in sorted(merged_positions)
+        ]
         if self.passed:
             notes.append(Note(PASSED, {"rows": format_rows([number + 1 for number in self.passed])}))
-        written = {column.key: self.at.written[place] for column, place, _ in self.columns}
-        written |= {column.key: column.heading for column in self.constants}
-        return Read(self.rows, notes, self.faults, written, headings, self.at.layouts)
+        heading_texts = {column.key: self.at.written[position] for column, position, _ in self.columns}
+        heading_texts |= {column.key: column.heading for column in self.constants}
+        return Read(self.rows, notes, self.faults, heading_texts, headings, self.at.layouts)
 
 
 def _is_blank(cell: Value) -> bool:
@@ -406,9 +426,9 @@ def _is_blank(cell: Value) -> bool:
     return isinstance(cell, str) and not cell[:1].isalnum() and not (cell and clean_line(cell))
 
 
-def _cell(row: Sequence[Value], at: int) -> Value:
+def _cell(row: Sequence[Value], position: int) -> Value:
     """Return the cell at a column index, or "" if the row is too short."""
-    return row[at] if at < len(row) else ""
+    return row[position] if position < len(row) else ""
 
 
 def is_foot(cell: Value, *, like_a_row: bool = False) -> bool:

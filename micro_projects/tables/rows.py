@@ -43,5 +43,5 @@ def quoted(cell: str) -> str:
 
 def format_rows(numbers: Sequence[int]) -> str:
     """Format the first ten row numbers as a list, followed by the count of the rest."""
-    shown = "、".join(map(str, numbers[:10]))
-    return shown if len(numbers) <= 10 else f"{shown}…(+{len(numbers) - 10})"
+    first_ten = "、".join(map(str, numbers[:10]))
+    return first_ten if len(numbers) <= 10 else f"{first_ten}…(+{len(numbers) - 10})"

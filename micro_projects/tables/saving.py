@@ -17,18 +17,18 @@ _DEFAULT_TIME = datetime(2026, 1, 1, tzinfo=UTC)
 
 def saved(book: Workbook) -> bytes:
     """Return the workbook as XLSX bytes with fixed timestamps."""
-    written = BytesIO()
-    book.save(written)
-    return pin_timestamps(written)
+    buffer = BytesIO()
+    book.save(buffer)
+    return pin_timestamps(buffer)
 
 
 def pin_timestamps(written: BytesIO, at: datetime = _DEFAULT_TIME) -> bytes:
     """Return an Office file dated `at`, with no trace of the system clock."""
-    steady, stamp = BytesIO(), f"{at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}".encode()
-    with ZipFile(written) as parts, ZipFile(steady, "w", ZIP_DEFLATED) as kept:
+    output, stamp = BytesIO(), f"{at.astimezone(UTC):%Y-%m-%dT%H:%M:%SZ}".encode()
+    with ZipFile(written) as parts, ZipFile(output, "w", ZIP_DEFLATED) as archive:
         for name in parts.namelist():
             part = parts.read(name)
             if name == "docProps/core.xml":
                 part = _MOMENTS.sub(rb"\g<1>" + stamp, part)
-            kept.writestr(ZipInfo(name), part, ZIP_DEFLATED)
-    return steady.getvalue()
+            archive.writestr(ZipInfo(name), part, ZIP_DEFLATED)
+    return output.getvalue()

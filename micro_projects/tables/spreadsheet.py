@@ -66,64 +66,69 @@ def sheets(data: bytes) -> tuple[Sheet, ...]:
     """Return the visible worksheets. Raises `Refused` if the file is damaged, password-protected or too big."""
     import python_calamine as calamine
 
-    bare: list[list[tuple[int, int]]] = []
+    uncached_formulas: list[list[tuple[int, int]]] = []
     if data.startswith(_ZIP):
-        bare = _require_harmless(data)
+        uncached_formulas = _require_harmless(data)
     elif "EncryptedPackage".encode("utf-16-le") in data:
         raise Refused(LOCKED)
     try:
         book = calamine.load_workbook(io.BytesIO(data))
-        shown = [
-            (number, one.name)
-            for number, one in enumerate(book.sheets_metadata)
-            if one.visible == calamine.SheetVisibleEnum.Visible
-            and one.typ == calamine.SheetTypeEnum.WorkSheet
+        visible = [
+            (number, metadata.name)
+            for number, metadata in enumerate(book.sheets_metadata)
+            if metadata.visible == calamine.SheetVisibleEnum.Visible
+            and metadata.typ == calamine.SheetTypeEnum.WorkSheet
         ]
         loaded = [
-            _sheet(book.get_sheet_by_name(name), bare[number] if number < len(bare) else [])
-            for number, name in shown
+            _sheet(
+                book.get_sheet_by_name(name),
+                uncached_formulas[number] if number < len(uncached_formulas) else [],
+            )
+            for number, name in visible
         ]
-        names = [one.name for one in book.sheets_metadata]
+        names = [metadata.name for metadata in book.sheets_metadata]
         marks = _scan_archive(data, names) if data.startswith(_ZIP) else hidden_rows.scan_xls(data)
         return tuple(_add_marks(sheet, marks) for sheet in loaded)
     except Refused:
         raise
-    except calamine.PasswordError as wrong:
-        raise Refused(LOCKED) from wrong
+    except calamine.PasswordError as error:
+        raise Refused(LOCKED) from error
     except (KeyboardInterrupt, SystemExit, MemoryError):
         raise
-    except BaseException as wrong:  # a damaged file can cause a Rust panic, which is not an Exception
-        raise Refused(BROKEN) from wrong
+    except BaseException as error:  # a damaged file can cause a Rust panic, which is not an Exception
+        raise Refused(BROKEN) from error
 
 
 def _scan_archive(data: bytes, names: Sequence[str]) -> Mapping[str, RowMarks] | None:
     """Return the hidden and struck-out rows of a checked XLSX or ODS file by sheet name; None for XLSB."""
-    with zipfile.ZipFile(io.BytesIO(data)) as packed:
-        paths = {path.lower(): path for path in packed.namelist()}
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        paths = {path.lower(): path for path in archive.namelist()}
 
-        def read(path: str) -> bytes:
+        def read_member(path: str) -> bytes:
             """Return a member of the archive, or nothing if it is absent."""
-            return packed.read(paths[path.lower()]) if path.lower() in paths else b""
+            return archive.read(paths[path.lower()]) if path.lower() in paths else b""
 
         if "content.xml" in paths:
-            return dict(zip(names, hidden_rows.scan_ods(read("content.xml")), strict=False))
-        styles = hidden_rows.find_struck_styles(read("xl/styles.xml"))
-        strings = hidden_rows.find_struck_strings(read("xl/sharedStrings.xml"))
-        files = _order(read("xl/workbook.xml"), read("xl/_rels/workbook.xml.rels"))
+            return dict(zip(names, hidden_rows.scan_ods(read_member("content.xml")), strict=False))
+        styles = hidden_rows.find_struck_styles(read_member("xl/styles.xml"))
+        strings = hidden_rows.find_struck_strings(read_member("xl/sharedStrings.xml"))
+        files = _order(read_member("xl/workbook.xml"), read_member("xl/_rels/workbook.xml.rels"))
         return {
-            name: hidden_rows.scan_xlsx(read(f"xl/worksheets/{file}"), styles, strings)
+            name: hidden_rows.scan_xlsx(read_member(f"xl/worksheets/{file}"), styles, strings)
             for name, file in zip(names, files, strict=False)
         } or None
 
 
 def _add_marks(sheet: Sheet, marks: Mapping[str, RowMarks] | None) -> Sheet:
     """Return the sheet with its hidden and struck-out rows."""
-    own = (marks or {}).get(sheet.name, RowMarks())
-    return replace(sheet, hidden=own.hidden, struck=own.struck, formatting_known=marks is not None)
+    sheet_marks = (marks or {}).get(sheet.name, RowMarks())
+    return replace(
+        sheet, hidden=sheet_marks.hidden, struck=sheet_marks.struck, formatting_known=marks is not None
+    )
 
 
-def _sheet(sheet: object, bare: Sequence[tuple[int, int]]) -> Sheet:
-    """Convert a calamine sheet, marking the formulas at `bare` as having no result."""
+def _sheet(sheet: object, uncached_formulas: Sequence[tuple[int, int]]) -> Sheet:
+    """Convert a calamine sheet, marking the formulas at `uncached_formulas` as having no result."""
     import python_calamine as calamine
 
     assert isinstance(sheet, calamine.CalamineSheet)
@@ -132,7 +137,7 @@ def _sheet(sheet: object, bare: Sequence[tuple[int, int]]) -> Sheet:
     rows = sheet.to_python(skip_empty_area=False)
     for cells in rows:  # older systems pad cells with NUL
         cells[:] = [cell.replace("\0", "") if isinstance(cell, str) else cell for cell in cells]
-    for row, column in bare:
+    for row, column in uncached_formulas:
         if row < len(rows) and column < len(rows[row]) and rows[row][column] == "":
             rows[row][column] = NO_RESULT
     return Sheet(
@@ -148,44 +153,46 @@ def _require_harmless(data: bytes) -> list[list[tuple[int, int]]]:
 
     Raises `Refused` if the archive is not a spreadsheet, misstates its sizes or unpacks too large.
     """
-    bare: dict[str, list[tuple[int, int]]] = {}
+    uncached_formulas: dict[str, list[tuple[int, int]]] = {}
     order: list[str] = []
     try:
-        with zipfile.ZipFile(io.BytesIO(data)) as packed:
-            members = packed.infolist()
-            names = {one.filename for one in members}
+        with zipfile.ZipFile(io.BytesIO(data)) as archive:
+            members = archive.infolist()
+            names = {member.filename for member in members}
             require("word/document.xml" not in names, OTHER_KIND, kind=N_("Word 文档"))
             require("ppt/presentation.xml" not in names, OTHER_KIND, kind=N_("演示文稿"))
             require(
                 names & {"xl/workbook.xml", "xl/workbook.bin", "content.xml"}, OTHER_KIND, kind=N_("压缩包")
             )
-            unpacked = sum(one.file_size for one in members)
-            require(unpacked <= min(UNPACKED, SMALL + DENSEST * len(data)), TOO_MUCH)
+            unpacked_size = sum(member.file_size for member in members)
+            require(unpacked_size <= min(UNPACKED, SMALL + DENSEST * len(data)), TOO_MUCH)
             require(len(members) <= MEMBERS, TOO_MUCH)
-            for one in members:
-                require(one.compress_type in _PACKED, BROKEN)
-                declared = one.file_size
-                one.file_size += 1  # zipfile stops at the declared size; one extra byte exposes a false one
-                body = packed.read(one)
-                require(len(body) == declared and b"<!DOCTYPE" not in body, BROKEN)
-                if _SHEET.fullmatch(one.filename):
+            for member in members:
+                require(member.compress_type in _PACKED, BROKEN)
+                declared_size = member.file_size
+                member.file_size += (
+                    1  # zipfile stops at the declared size; one extra byte exposes a false one
+                )
+                body = archive.read(member)
+                require(len(body) == declared_size and b"<!DOCTYPE" not in body, BROKEN)
+                if _SHEET.fullmatch(member.filename):
                     _require_small(body)
-                    bare[one.filename.rpartition("/")[2]] = [*_without_result(body)]
-                elif one.filename == "content.xml":
+                    uncached_formulas[member.filename.rpartition("/")[2]] = [*_without_result(body)]
+                elif member.filename == "content.xml":
                     _require_few_repeats(body)
-            if bare:
-                order = _order(packed.read("xl/workbook.xml"), packed.read("xl/_rels/workbook.xml.rels"))
-    except (zipfile.BadZipFile, zlib.error, OSError, RuntimeError, EOFError, ValueError, KeyError) as wrong:
-        raise Refused(BROKEN) from wrong
-    return [bare.get(file, []) for file in order]
+            if uncached_formulas:
+                order = _order(archive.read("xl/workbook.xml"), archive.read("xl/_rels/workbook.xml.rels"))
+    except (zipfile.BadZipFile, zlib.error, OSError, RuntimeError, EOFError, ValueError, KeyError) as error:
+        raise Refused(BROKEN) from error
+    return [uncached_formulas.get(file, []) for file in order]
 
 
 def _order(workbook: bytes, relations: bytes) -> list[str]:
     """Return the worksheet file names in display order."""
     files = {}
-    for one in re.findall(rb"<(?:\w+:)?Relationship\b[^>]*", relations):
-        named = dict(re.findall(rb"\b(Id|Target)=[\"']([^\"']*)", one))
-        files[named.get(b"Id")] = named.get(b"Target", b"").rpartition(b"/")[2].decode()
+    for relation in re.findall(rb"<(?:\w+:)?Relationship\b[^>]*", relations):
+        attributes = dict(re.findall(rb"\b(Id|Target)=[\"']([^\"']*)", relation))
+        files[attributes.get(b"Id")] = attributes.get(b"Target", b"").rpartition(b"/")[2].decode()
     return [
         files.get(name, "") for name in re.findall(rb"<(?:\w+:)?sheet\b[^>]*?:id=[\"']([^\"']*)", workbook)
     ]
@@ -200,8 +207,8 @@ def _require_small(body: bytes) -> None:
 def _count_cells(body: bytes) -> int:
     """Return an upper bound for the number of cells that a worksheet's XML spans."""
     rows = max((int(row) for row in _ROW.findall(body)), default=1)
-    far = max((parse_letter(letters.decode()) + 1 for letters in set(_FAR.findall(body))), default=26)
-    return rows * far
+    columns = max((parse_letter(letters.decode()) + 1 for letters in set(_FAR.findall(body))), default=26)
+    return rows * columns
 
 
 def _without_result(body: bytes) -> Iterator[tuple[int, int]]:
@@ -215,5 +222,5 @@ def _without_result(body: bytes) -> Iterator[tuple[int, int]]:
 def _require_few_repeats(body: bytes) -> None:
     """Raise `Refused` (413) if an ODS file repeats a filled row or cell more than `MOST_REPEATED` times."""
     cells = [int(times) for times in _REPEATED_CELL.findall(body)]
-    rows = [int(times) for times, inside in _REPEATED_ROW.findall(body) if b"<text:" in inside]
+    rows = [int(times) for times, content in _REPEATED_ROW.findall(body) if b"<text:" in content]
     require(max([*cells, *rows], default=0) <= MOST_REPEATED, TOO_MUCH)

@@ -62,7 +62,7 @@ class Sheet:
     @property
     def top_rows(self) -> range:
         """The indexes of the rows that are searched for headings."""
-        first = next((at for at, row in enumerate(self.rows) if any(row)), len(self.rows))
+        first = next((index for index, row in enumerate(self.rows) if any(row)), len(self.rows))
         return range(first, min(first + TOP_ROWS, len(self.rows)))
 
 
@@ -80,8 +80,8 @@ class Workbook:
         if self.sheets:
             yield self.sheets
             return
-        for mark in delimited.marks(self.text):
-            yield (Sheet("", delimited.cut(self.text, mark)),)
+        for delimiter in delimited.marks(self.text):
+            yield (Sheet("", delimited.cut(self.text, delimiter)),)
 
 
 def pasted(text: str) -> Workbook:

@@ -47,7 +47,7 @@ def _workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
 
     book = openpyxl.Workbook()
     sheet = book.active
-    wide = [0] * len(headings)
+    widths = [0] * len(headings)
     for number, row in enumerate((headings, *rows), 1):
         for column, value in enumerate(row, 1):
             cell = sheet.cell(number, column)
@@ -55,9 +55,11 @@ def _workbook(headings: Sequence[str], rows: Sequence[Sequence[Cell]]) -> bytes:
                 cell.value, cell.number_format = Decimal(value.plain()), "0.00"
             else:
                 cell.value, cell.data_type, cell.number_format = value, "s", "@"
-            shown = value.plain() if isinstance(value, Money) else value
-            wide[column - 1] = max(wide[column - 1], sum(2 if ord(sign) > 255 else 1 for sign in shown) + 2)
-    for column, size in enumerate(wide, 1):
+            text = value.plain() if isinstance(value, Money) else value
+            widths[column - 1] = max(
+                widths[column - 1], sum(2 if ord(char) > 255 else 1 for char in text) + 2
+            )
+    for column, size in enumerate(widths, 1):
         sheet.column_dimensions[get_column_letter(column)].width = min(size, WIDEST)
     sheet.freeze_panes = "A2"
     return saved(book)

@@ -75,23 +75,28 @@ def one_ballot() -> Iterator[Finding]:
     """Yield a finding for each voting round whose roll size, ballot count or Merkle root of who voted disagrees
     with its stored rows, and for each person on a roll twice.
     """
-    voters, cast = _counted(RoundVoter) + Counter(enrolment.waiting()), _counted(CastVoteRecord)
+    voter_counts, record_counts = (
+        _counted(RoundVoter) + Counter(enrolment.waiting()),
+        _counted(CastVoteRecord),
+    )
     for round_, code in _rounds():
         if round_.imported:
-            if round_.ballots != cast[round_.id]:
+            if round_.ballots != record_counts[round_.id]:
                 yield Finding(
-                    ONE_BALLOT, f"round {code}: {round_.ballots} ballots, {cast[round_.id]} records"
+                    ONE_BALLOT, f"round {code}: {round_.ballots} ballots, {record_counts[round_.id]} records"
                 )
             continue
-        if voters[round_.id] != round_.roll_size:
+        if voter_counts[round_.id] != round_.roll_size:
             yield Finding(
-                ONE_BALLOT, f"round {code}: {voters[round_.id]} voters, frozen were {round_.roll_size}"
+                ONE_BALLOT, f"round {code}: {voter_counts[round_.id]} voters, frozen were {round_.roll_size}"
             )
-        if round_.opened_at is not None and round_.ballots != cast[round_.id]:
-            yield Finding(ONE_BALLOT, f"round {code}: {round_.ballots} ballots, {cast[round_.id]} records")
+        if round_.opened_at is not None and round_.ballots != record_counts[round_.id]:
+            yield Finding(
+                ONE_BALLOT, f"round {code}: {round_.ballots} ballots, {record_counts[round_.id]} records"
+            )
         if round_.mark_root is not None and _mark_root(round_) != round_.mark_root:
             yield Finding(ONE_BALLOT, f"round {code}: its marks are not those fixed at closing")
-    twice = (
+    duplicates = (
         select(SubjectRow.code, RollEntry.person_id)
         .join(RoundVoter, RoundVoter.round_id == SubjectRow.id)
         .join(RollEntry, RollEntry.id == RoundVoter.entry_id)
@@ -99,7 +104,7 @@ def one_ballot() -> Iterator[Finding]:
         .group_by(SubjectRow.code, RollEntry.person_id)
         .having(func.count() > 1)
     )
-    for code, person in db.session.execute(twice):
+    for code, person in db.session.execute(duplicates):
         yield Finding(ONE_BALLOT, f"round {code}: person {person} stands on its roll twice")
 
 
@@ -109,7 +114,7 @@ def _mark_root(round_: Round) -> bytes:
         hashlib.sha256(salt + canonical.dump({"channel": channel, "entry": entry})).digest()
         for entry, channel, salt in queries.marks_for_root(round_.id)
     )
-    return merkle.root_of(merkle.leaf_hash(one) for one in salted)
+    return merkle.root_of(merkle.leaf_hash(digest) for digest in salted)
 
 
 def _counted(table: Any) -> Counter[int]:
@@ -134,33 +139,37 @@ def recount() -> Iterator[Finding]:
         if round_.state not in rules.COUNTED or round_.ballots is None:
             continue
         lines = queries.result(round_.id)
-        plain: Counter[str] = Counter()
+        raw_votes: Counter[str] = Counter()
         for content, times in queries.contents(round_.id):
             for project in record_content.ballot(content).projects:
-                plain[project] += times
-        counted = count_queries.counted(round_)
+                raw_votes[project] += times
+        result = count_queries.counted(round_)
         for line in lines:
             name = line.project.code
-            if line.tally is None or line.tally.votes != plain[name] or plain[name] != counted.votes[name]:
+            if (
+                line.tally is None
+                or line.tally.votes != raw_votes[name]
+                or raw_votes[name] != result.votes[name]
+            ):
                 yield Finding(RECOUNT, f"round {code}: the votes of {name} are not what its records say")
-            elif line.tally.score != str(counted.scores[name]):
+            elif line.tally.score != str(result.scores[name]):
                 yield Finding(RECOUNT, f"round {code}: the score of {name} is not what its records say")
-            if line.allocation is None or line.allocation.funded != (name in counted.winners):
+            if line.allocation is None or line.allocation.funded != (name in result.winners):
                 yield Finding(RECOUNT, f"round {code}: {name} is not funded as the rule says")
         for facts in published.get(round_.id, ()):
-            if facts["result"]["votes"] != dict(counted.votes) or set(facts["result"]["winners"]) != set(
-                counted.winners
+            if facts["result"]["votes"] != dict(result.votes) or set(facts["result"]["winners"]) != set(
+                result.winners
             ):
                 yield Finding(RECOUNT, f"round {code}: another result was published")
 
 
 def _published() -> dict[int, list[Any]]:
     """Return the facts of each round's "round.counted" public log entries, by round id."""
-    found: dict[int, list[Any]] = {}
+    facts_by_round: dict[int, list[Any]] = {}
     for round_id, _at, facts in _said("round.counted"):
         if facts is not None:
-            found.setdefault(round_id, []).append(facts)
-    return found
+            facts_by_round.setdefault(round_id, []).append(facts)
+    return facts_by_round
 
 
 def _said(kind: str) -> Iterator[tuple[int, Any, Any]]:
@@ -190,8 +199,10 @@ def roots() -> Iterator[Finding]:
         if round_.imported or round_.opened_at is None:
             continue
         at, facts = logged.get(round_.id, (None, {}))
-        kept = tuple(root.hex() if root else None for root in (round_.mark_root, round_.sealed_root))
-        if None in kept or (facts is not None and kept != (facts.get("mark_root"), facts.get("sealed_root"))):
+        stored_roots = tuple(root.hex() if root else None for root in (round_.mark_root, round_.sealed_root))
+        if None in stored_roots or (
+            facts is not None and stored_roots != (facts.get("mark_root"), facts.get("sealed_root"))
+        ):
             yield Finding(RECOUNT, f"round {code}: its roots are not those in the log")
         elif at is None or at > round_.opened_at:
             yield Finding(RECOUNT, f"round {code}: opened before its roots stood in the log")
@@ -204,10 +215,12 @@ def keys() -> Iterator[Finding]:
     """Report sealed ballots left after decryption, destroyed keys that still exist, and running rounds with a lost
     key.
     """
-    sealed = _counted(SealedBallot)
+    sealed_counts = _counted(SealedBallot)
     for round_, code in _rounds():
-        if sealed[round_.id] and _done_with_ballots(round_):
-            yield Finding(SECRECY, f"round {code}: {sealed[round_.id]} sealed ballots are kept after opening")
+        if sealed_counts[round_.id] and _done_with_ballots(round_):
+            yield Finding(
+                SECRECY, f"round {code}: {sealed_counts[round_.id]} sealed ballots are kept after opening"
+            )
         if round_.key_destroyed_at is not None and round_keys.has_private_key(code):
             yield Finding(SECRECY, f"round {code}: its private key was destroyed, yet it is there")
         if round_.state in rules.RUNNING and round_keys.is_lost(round_):
@@ -228,14 +241,14 @@ def said() -> Iterator[Finding]:
     """Report audit entries, notifications and log entries that reveal a vote, and cast-vote records with extra
     keys.
     """
-    for what, query in _telling():
-        for where in db.session.scalars(query):
-            yield Finding(SECRECY, f"{what} {where} says something of a ballot")
+    for label, query in _telling():
+        for row_id in db.session.scalars(query):
+            yield Finding(SECRECY, f"{label} {row_id} says something of a ballot")
     for round_id, content in db.session.execute(
         select(CastVoteRecord.round_id, CastVoteRecord.content).distinct()
     ):
-        known = canonical.load(content.encode())
-        if not isinstance(known, dict) or set(known) - IN_A_RECORD:
+        record = canonical.load(content.encode())
+        if not isinstance(record, dict) or set(record) - IN_A_RECORD:
             yield Finding(SECRECY, f"round {round_id}: a cast-vote record says more than its choices")
 
 

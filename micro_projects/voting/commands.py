@@ -42,24 +42,29 @@ def import_command(ctx: click.Context, path: Path, community: str, login: str) -
     try:
         by, place = _actor(login), places.named(community)
         permit(by, "round.import", place.id, place.path)
-        counted = import_actions.read(path)
-        for there in queries.imported(place.id):
-            if there.frozen_hash.hex() == counted.file.digest:
-                click.echo(f"This file is here already, as {there.code}; it becomes another round.", err=True)
-        for odd in counted.notes:
-            click.echo(odd.say(), err=True)
-        label, many = "Counted; finding out why each project was funded or not", len(counted.file.published)
-        with click.progressbar(length=many, label=label, file=sys.stderr) as bar:
+        file_count = import_actions.read(path)
+        for existing in queries.imported(place.id):
+            if existing.frozen_hash.hex() == file_count.file.digest:
+                click.echo(
+                    f"This file is here already, as {existing.code}; it becomes another round.", err=True
+                )
+        for note in file_count.notes:
+            click.echo(note.say(), err=True)
+        label, length = (
+            "Counted; finding out why each project was funded or not",
+            len(file_count.file.published),
+        )
+        with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             # Computed before the write transaction, so that it blocks no other writer.
-            found = import_actions.ahead(counted, lambda done, of: bar.update(done - bar.pos))
-        label, many = "Ballots stored; seen when all are", counted.count.data.cast
-        with click.progressbar(length=many, label=label, file=sys.stderr) as bar:
+            prepared = import_actions.ahead(file_count, lambda done, of: bar.update(done - bar.pos))
+        label, length = "Ballots stored; seen when all are", file_count.count.data.cast
+        with click.progressbar(length=length, label=label, file=sys.stderr) as bar:
             round_ = import_chain.bring_in(
-                by, place, counted, found, lambda done, of: bar.update(done - bar.pos)
+                by, place, file_count, prepared, lambda done, of: bar.update(done - bar.pos)
             )
         code, ballots = round_.code, round_.ballots
-    except Refused as no:
-        _refuse(ctx, str(path), no)
+    except Refused as error:
+        _refuse(ctx, str(path), error)
         return
     base = current_app.extensions["settings"].base_url
     click.echo(f"{code}\t{ballots}\t{base}/rounds/{code}/result")
@@ -76,8 +81,8 @@ def export_command(ctx: click.Context, code: str, format_: str) -> None:
     """Write a counted round to standard output."""
     try:
         click.echo(round_files.export(queries.round_or_404(code), format_), nl=False)
-    except Refused as no:
-        _refuse(ctx, code, no)
+    except Refused as error:
+        _refuse(ctx, code, error)
 
 
 @round_group.command("recount")
@@ -87,17 +92,17 @@ def export_command(ctx: click.Context, code: str, format_: str) -> None:
 def recount_command(ctx: click.Context, code: str) -> None:
     """Recount a round from its stored records; exit with 1 if the result differs."""
     try:
-        again = recounting.of(queries.round_or_404(code))
-    except Refused as no:
-        _refuse(ctx, code, no)
+        recount = recounting.of(queries.round_or_404(code))
+    except Refused as error:
+        _refuse(ctx, code, error)
         return
     click.echo("project\tvotes\tagain\tscore\tagain\tfunded\tagain\t")
-    for row in again.rows:
+    for row in recount.rows:
         figures = (row.votes, row.votes_again, row.score, row.score_again, row.funded, row.funded_again)
         click.echo("\t".join([row.code, *map(str, figures), "same" if row.agrees else "DIFFERS"]))
-    verdict = "the same" if again.agrees else "NOT the same"
-    click.echo(f"{code}: {again.ballots} ballots kept, {again.records} records counted: {verdict}")
-    if not again.agrees:
+    verdict = "the same" if recount.agrees else "NOT the same"
+    click.echo(f"{code}: {recount.ballots} ballots kept, {recount.records} records counted: {verdict}")
+    if not recount.agrees:
         ctx.exit(REFUSED)
 
 
@@ -107,11 +112,13 @@ def _actor(login: str) -> Actor:
     return require_found(people.actor(account.person_id, now()), rules.NO_ACCOUNT, login=login)
 
 
-def _refuse(ctx: click.Context, what: str, no: Refused) -> None:
+def _refuse(ctx: click.Context, subject: str, error: Refused) -> None:
     """Print the error on one line and exit: 2 for unreadable input, 1 for any other refusal."""
-    why = " ".join(text % no.facts if "%(" in text else text for text in (no.refusal.why, no.refusal.next))
-    click.echo(f"{what}: {why}", err=True)
-    ctx.exit(UNREADABLE if no.refusal.status == 422 else REFUSED)
+    message = " ".join(
+        text % error.facts if "%(" in text else text for text in (error.refusal.why, error.refusal.next)
+    )
+    click.echo(f"{subject}: {message}", err=True)
+    ctx.exit(UNREADABLE if error.refusal.status == 422 else REFUSED)
 
 
 COMMANDS = (round_group,)

@@ -71,7 +71,10 @@ VOID_COUNCIL = N_("%(round)s因程序问题作废：%(ground)s；30天内重新�
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """Return the title and URL of each round, by id."""
     rows = db.session.scalars(*_select_describe(ids))
-    return {r.id: Described(pages.title_of(r), url_for("voting.round", code=r.code)) for r in rows}
+    return {
+        round_.id: Described(pages.title_of(round_), url_for("voting.round", code=round_.code))
+        for round_ in rows
+    }
 
 
 @built_once
@@ -89,24 +92,24 @@ def results_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return motions to adopt the community's counted results, except where a ballot difference could change a
     winner.
     """
-    found = []
+    motions = []
     for round_ in queries.of_place(place_id, "counted"):
-        known = reconcile_queries.proof(round_.id)
+        proof = reconcile_queries.proof(round_.id)
         if not reconcile_queries.may_be_adopted(round_):
             continue
         facts: dict[str, Any] = {"round": round_.code}
-        if known is not None:
-            facts |= {"short": known.missing, "over": known.surplus}
-        found.append(
+        if proof is not None:
+            facts |= {"short": proof.missing, "over": proof.surplus}
+        motions.append(
             AgendaDue(
                 round_.ref,
                 round_.code,
                 build_message(N_("确认%(round)s的投票结果"), round=round_.code),
-                build_message(ADOPT if known is None else ADOPT_WITH, **facts),
+                build_message(ADOPT if proof is None else ADOPT_WITH, **facts),
                 round_.frozen_hash,
             )
         )
-    return found
+    return motions
 
 
 def result_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
@@ -120,12 +123,12 @@ def result_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 
 def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return the community's pending motions to void a round. A second void needs the district's consent first."""
-    found = []
+    motions = []
     for request, round_ in void_queries.void_requests(place_id):
         if void_queries.needs_consent(round_, request):
             continue
         ground = rules.GROUNDS[request.ground]
-        found.append(
+        motions.append(
             AgendaDue(
                 round_.ref,
                 round_.code,
@@ -135,7 +138,7 @@ def voids_due(place_id: int, now: datetime) -> list[AgendaDue]:
                 ),
             )
         )
-    return found
+    return motions
 
 
 def void_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
@@ -145,35 +148,40 @@ def void_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None
 
 def proposals_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return a motion for each proposal that the council decides itself (by the cycle rules, or after low turnout)."""
-    found = []
+    motions = []
     for round_ in queries.of_place(place_id, "frozen", "reconciled"):
         if round_.resolve_by != "council":
             continue
         for line in queries.result(round_.id):
             if line.allocation is None and line.project.proposal_id is not None:
                 row = line.project
-                found.append(
+                motions.append(
                     _draft_resolution(line.project.proposal_id, row.code, row.title, row.cost, row.text_hash)
                 )
-    return found
+    return motions
 
 
 def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaDue]:
     """Return the motions to fund those simplified proposals on notice that the council will decide."""
-    to_come = {
+    cycle_ids = {
         cycle_id
-        for cycle_id in {p.cycle_id for p in earliest if p.cycle_id}
+        for cycle_id in {proposal.cycle_id for proposal in earliest if proposal.cycle_id}
         if cycles.by_id(cycle_id).pack.simplified_resolve_by == "council"
-        and all(one.state == "void" for one in queries.list_by_procedure(cycle_id, simplified=True))
+        and all(round_.state == "void" for round_ in queries.list_by_procedure(cycle_id, simplified=True))
     }
-    ids = [p.id for p in earliest]
-    texts, opined = versions(ids), opinions.in_force(ids)
+    ids = [proposal.id for proposal in earliest]
+    texts, current_opinions = versions(ids), opinions.in_force(ids)
     return [
         _draft_resolution(
-            p.id, p.code, p.title, cost_of(texts[p.id], opined.get(p.id)), texts[p.id].text_hash, at
+            proposal.id,
+            proposal.code,
+            proposal.title,
+            cost_of(texts[proposal.id], current_opinions.get(proposal.id)),
+            texts[proposal.id].text_hash,
+            at,
         )
-        for p, at in earliest.items()
-        if p.cycle_id in to_come
+        for proposal, at in earliest.items()
+        if proposal.cycle_id in cycle_ids
     ]
 
 
@@ -216,10 +224,12 @@ def objection_upheld(subject_id: int, notice: Notice, outcome: str, by: Actor, n
         return
     if outcome == "procedure":
         result_actions.void(by, round_, rules.UPHELD, now)
-        ids = [round_.id, *(one.id for one in queries.proposals_of(round_.id))]
+        ids = [round_.id, *(proposal.id for proposal in queries.proposals_of(round_.id))]
         shut_gates(newest_of_each(ids, "D3").values(), ids)
     elif outcome == "substance":
-        winners = [one.id for one in queries.proposals_of(round_.id) if one.state == "selected"]
+        winners = [
+            proposal.id for proposal in queries.proposals_of(round_.id) if proposal.state == "selected"
+        ]
         objection_upheld_each(winners, notice, outcome, by, now)
     elif outcome == "fact":
         files, withheld = round_files.attached_to(notice), noticed.of(round_).withheld
@@ -262,27 +272,29 @@ def proposal_life(proposal_id: int) -> dict[str, str] | None:
     row = queries.on_ballot_of(proposal_id)
     if row is None:
         return None
-    at, round_ = row
+    result_row, round_ = row
     if round_.state not in rules.COUNTED:
-        said = {"title": _("列入居民投票的选票"), "url": url_for("voting.round", code=round_.code)}
+        entry = {"title": _("列入居民投票的选票"), "url": url_for("voting.round", code=round_.code)}
         if round_.resolve_by == "council":
-            said["title"] = _("由议事会逐项表决")
+            entry["title"] = _("由议事会逐项表决")
         if round_.state == "void":
-            said |= _after_void(round_, db.session.get_one(Proposal, proposal_id))
-        return said | {"resolve_by": round_.resolve_by} | _to_vote(round_)
-    rank = at.allocation.place if at.allocation else 0
-    if at.tally is None:
+            entry |= _after_void(round_, db.session.get_one(Proposal, proposal_id))
+        return entry | {"resolve_by": round_.resolve_by} | _to_vote(round_)
+    rank = result_row.allocation.place if result_row.allocation else 0
+    if result_row.tally is None:
         title = _("由议事会逐项表决")
     elif round_.in_points:
-        title = _("居民投票结果：第%(rank)s位，%(score)s分", rank=rank, score=at.tally.score)
+        title = _("居民投票结果：第%(rank)s位，%(score)s分", rank=rank, score=result_row.tally.score)
     else:
-        title = _("居民投票结果：第%(rank)s位，%(votes)s票", rank=rank, votes=at.tally.votes)
-    url = url_for("voting.result", code=round_.code) + f"#p-{at.project.code}"
-    reason = round_files.explanations([at], round_files.voice(_, [at])).get(at.project.code, "")
-    said = {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
+        title = _("居民投票结果：第%(rank)s位，%(votes)s票", rank=rank, votes=result_row.tally.votes)
+    url = url_for("voting.result", code=round_.code) + f"#p-{result_row.project.code}"
+    reason = round_files.explanations([result_row], round_files.voice(_, [result_row])).get(
+        result_row.project.code, ""
+    )
+    entry = {"title": title, "url": url, "reason": reason, "resolve_by": round_.resolve_by}
     if round_.state == "counted" and reconcile_queries.could_change(round_):
-        said["now"] = _("这一轮的票数差异可能改变入选项目，结果不能确认，只能作废重投。")
-    return said
+        entry["now"] = _("这一轮的票数差异可能改变入选项目，结果不能确认，只能作废重投。")
+    return entry
 
 
 def _after_void(round_: Round, proposal: Proposal) -> dict[str, str]:
@@ -329,15 +341,17 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     decisions.
     """
     items = paper_desk.items(actor, now)
-    for own in to_vote_or_kept(actor, now) if actor.rolls or not actor.roles else ():
-        items += [_to_cast(own)] if own.state == "open" else keeper_pages.of_former(actor, own)
-    paths = [h.path for h in actor.holdings if h.role in ("moderator", "district")]
+    for own_round in to_vote_or_kept(actor, now) if actor.rolls or not actor.roles else ():
+        items += (
+            [_to_cast(own_round)] if own_round.state == "open" else keeper_pages.of_former(actor, own_round)
+        )
+    paths = [holding.path for holding in actor.holdings if holding.role in ("moderator", "district")]
     since = now - timedelta(days=rules.REPEAT_DAYS) if "district" in actor.roles else None
     for round_, request in queries.for_desk(paths, since) if paths else ():
-        there = actor.roles_in(round_.path)
-        if "moderator" in there and round_.state != "void":
+        roles = actor.roles_in(round_.path)
+        if "moderator" in roles and round_.state != "void":
             items += _of_moderator(round_, request)
-        if "district" in there:
+        if "district" in roles:
             items += _of_district(round_, request, now)
     return items
 
@@ -350,17 +364,17 @@ def _to_cast(round_: Round) -> DeskItem:
 
 def _of_moderator(round_: Round, request: VoidRequest | None) -> list[DeskItem]:
     """Return the moderator's tasks for a round: the decisions to put to the council."""
-    held, items = request is not None and request.by_id is None, []
+    is_system_motion, items = request is not None and request.by_id is None, []
     if request and void_queries.needs_consent(round_, request):
         items.append(_item(N_("%(round)s的作废动议等区里同意"), "voting.round", round_, waits=True))
-    elif request and held:
-        page = "voting.round" if request.ground == "key" else "voting.reconciliation"
-        items.append(_item(N_("请议事会表决：%(round)s只能作废重投"), page, round_))
+    elif request and is_system_motion:
+        endpoint = "voting.round" if request.ground == "key" else "voting.reconciliation"
+        items.append(_item(N_("请议事会表决：%(round)s只能作废重投"), endpoint, round_))
     elif request:
         items.append(_item(N_("请议事会表决%(round)s的作废动议"), "voting.round", round_))
     if round_.resolve_by == "council":
         items.append(_item(N_("请议事会逐项表决%(round)s的项目"), "voting.round", round_))
-    elif round_.state == "counted" and not held:
+    elif round_.state == "counted" and not is_system_motion:
         items.append(_item(N_("请议事会确认%(round)s的结果"), "voting.result", round_))
     return items
 
@@ -371,18 +385,18 @@ def _of_district(round_: Round, request: VoidRequest | None, now: datetime) -> l
     """
     if round_.state == "void":
         until = review_until(round_, now, ("reconsidering",))
-        what = N_("%(round)s已经作废，能不能重新表决在等区里复议：请办结复议")
-        return [_item(what, "voting.round", round_, until)] if until else []
+        msgid = N_("%(round)s已经作废，能不能重新表决在等区里复议：请办结复议")
+        return [_item(msgid, "voting.round", round_, until)] if until else []
     if request and void_queries.needs_consent(round_, request):
         return [_item(N_("%(round)s有作废动议"), "voting.round", round_)]
     return []
 
 
 def _item(
-    what: str, endpoint: str, round_: Round, until: datetime | None = None, *, waits: bool = False
+    msgid: str, endpoint: str, round_: Round, deadline: datetime | None = None, *, waits: bool = False
 ) -> DeskItem:
     """Build a task list entry that links to one of the round's pages."""
-    return DeskItem(what, endpoint, {"code": round_.code}, until, {"round": round_.code}, waits=waits)
+    return DeskItem(msgid, endpoint, {"code": round_.code}, deadline, {"round": round_.code}, waits=waits)
 
 
 def lot_wanted() -> ColumnElement[bool]:

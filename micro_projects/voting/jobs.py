@@ -40,44 +40,44 @@ SIMPLIFIED = "simplified"
 
 def to_freeze(now: datetime) -> Iterator[Due]:
     """Yield the cycles that are due to freeze a round (P10) or to end proposals that will get none."""
-    small = {due.key.partition(":")[0]: due for due in _list_due_freezes(now, simplified=True)}
-    for due in small.values():
+    simplified_dues = {due.key.partition(":")[0]: due for due in _list_due_freezes(now, simplified=True)}
+    for due in simplified_dues.values():
         yield Due(f"{due.key}:{SIMPLIFIED}", due.due_at)
     for due in _list_due_freezes(now, simplified=False):
-        if due.key.partition(":")[0] not in small:  # a cycle has one round at a time
+        if due.key.partition(":")[0] not in simplified_dues:  # a cycle has one round at a time
             yield due
 
 
 def _list_due_freezes(now: datetime, simplified: bool) -> Iterator[Due]:
     """Yield the due freezes and endings of one procedure."""
-    waiting = freezing_queries.without_round(now + ANNOUNCED, simplified)
-    if not waiting:
+    due_cycles = freezing_queries.without_round(now + ANNOUNCED, simplified)
+    if not due_cycles:
         return
-    found = freezing_queries.candidates([due.cycle_id for due in waiting], simplified)
-    for due in waiting:
+    candidates_by_cycle = freezing_queries.candidates([due.cycle_id for due in due_cycles], simplified)
+    for due in due_cycles:
         cycle = cycles.by_id(due.cycle_id)
-        candidates = found.get(cycle.id, [])
+        candidates = candidates_by_cycle.get(cycle.id, [])
         if not candidates or (due.number > 1 and freezing_queries.awaits_approval(cycle.id)):
             continue
         earlier = queries.list_by_procedure(cycle.id, simplified) if due.number > 1 else []
-        void = earlier[-1] if earlier else None
+        void_round = earlier[-1] if earlier else None
         if not freeze_actions.may_freeze(cycle, candidates, now):
-            if any(one.standing.back_in_vain for one in candidates):
+            if any(candidate.standing.back_in_vain for candidate in candidates):
                 yield Due(f"{cycle.id}:{EXCLUDED}:{due.number}", now)
-            elif void and (out := freeze_actions.waited_out(cycle, candidates, now)):
-                first = out[0].proposal
+            elif void_round and (overdue := freeze_actions.waited_out(cycle, candidates, now)):
+                first = overdue[0].proposal
                 yield Due(f"{cycle.id}:{UNREADY}:{first.id}:{first.state_since.isoformat()}", now)
             continue
-        if void and freeze_actions.waits_after_void(void, now):
+        if void_round and freeze_actions.waits_after_void(void_round, now):
             continue
-        short = shortfall.funds_nothing(cycle, candidates)
-        if short and voting_hooks.check_budget_held_elsewhere(cycle.id):
+        lacks_money = shortfall.funds_nothing(cycle, candidates)
+        if lacks_money and voting_hooks.check_budget_held_elsewhere(cycle.id):
             continue
-        if not short:
+        if not lacks_money:
             yield Due(f"{cycle.id}:{due.number}", now)
         else:  # The round number stays free: money and proposals may still come.
-            since = max(one.proposal.state_since for one in candidates)
-            yield Due(f"{cycle.id}:{UNFUNDED if void else SPENT}:{since.isoformat()}", now)
+            since = max(candidate.proposal.state_since for candidate in candidates)
+            yield Due(f"{cycle.id}:{UNFUNDED if void_round else SPENT}:{since.isoformat()}", now)
 
 
 def _roll(due: Due) -> enrolment.Listed:
@@ -90,15 +90,15 @@ def freeze(due: Due, now: datetime, roll: enrolment.Listed | None = None) -> Non
     """Run a scheduled job that finalises (freezes) a cycle's ballot or, depending on the job's key, ends proposals
     that are unfunded, excluded or not ready.
     """
-    cycle_id, what, *_ = due.key.split(":")
+    cycle_id, action, *_ = due.key.split(":")
     cycle, simplified = cycles.by_id(int(cycle_id)), due.key.endswith(SIMPLIFIED)
-    if what == UNFUNDED:
+    if action == UNFUNDED:
         freeze_actions.leave_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
-    elif what == SPENT:
+    elif action == SPENT:
         shortfall.defer_unfunded(CLOCK_ACTOR, cycle, now, simplified=simplified)
-    elif what == EXCLUDED:
+    elif action == EXCLUDED:
         freeze_actions.leave_excluded(CLOCK_ACTOR, cycle, now, simplified=simplified)
-    elif what == UNREADY:
+    elif action == UNREADY:
         freeze_actions.leave_unready(CLOCK_ACTOR, cycle, now, simplified=simplified)
     else:
         freeze_actions.freeze(CLOCK_ACTOR, cycle, now, roll, simplified=simplified)
@@ -109,42 +109,49 @@ def _job(
     states: tuple[str, ...],
     due_at: Callable[[Round], datetime | None],
     step: Step,
-    read: Callable[..., Sequence[Round]] = queries.in_states,
-    ahead: Callable[[Round], object] | None = None,
-    only: Sequence[ColumnElement[bool]] = (),
-    piece: Callable[[Round], bool] | None = None,
+    load_rounds: Callable[..., Sequence[Round]] = queries.in_states,
+    prepare: Callable[[Round], object] | None = None,
+    conditions: Sequence[ColumnElement[bool]] = (),
+    batch_step: Callable[[Round], bool] | None = None,
 ) -> Job:
-    """Build a scheduled job that runs `step` on each voting round that `read` finds in `states`, once `due_at` has
+    """Build a scheduled job that runs `step` on each voting round that `load_rounds` finds in `states`, once `due_at` has
     passed.
 
-    `ahead` precomputes a value for `step` before the write lock is taken. `only` holds SQL conditions that every
-    due round meets. `piece` does one batch of the work in its own transaction.
+    `prepare` precomputes a value for `step` before the write lock is taken. `conditions` holds SQL conditions that every
+    due round meets. `batch_step` does one batch of the work in its own transaction.
     """
 
-    def waiting(now: datetime) -> Iterator[Due]:
+    def list_due(now: datetime) -> Iterator[Due]:
         """Yield a job for each round in `states` whose step is due by `now`."""
-        for round_ in read(*states):
+        for round_ in load_rounds(*states):
             at = due_at(round_)
             if at is not None and at <= now:
                 # The key includes the time, because an extended round closes twice.
                 yield Due(f"{round_.id}:{at.isoformat()}", at)
 
-    def of(due: Due) -> Round:
+    def load_round(due: Due) -> Round:
         """Load the round named in the job's key."""
         return queries.by_id(int(due.key.split(":")[0]))
 
-    def run(due: Due, now: datetime, *found: object) -> None:
+    def run_step(due: Due, now: datetime, *prepared: object) -> None:
         """Run the scheduled step (such as opening, closing or counting) on the job's voting round, if it is still
         due.
         """
-        round_ = of(due)
+        round_ = load_round(due)
         at = due_at(round_)
         if round_.state in states and at is not None and at <= now:
-            step(CLOCK_ACTOR, round_, now, *found)
+            step(CLOCK_ACTOR, round_, now, *prepared)
 
-    look = None if ahead is None else lambda due: ahead(of(due))
-    part = None if piece is None else lambda due, _now: piece(of(due))
-    return Job(name, waiting, run, look, among=and_(Round.state.in_(states), *only), piece=part)
+    prepare_due = None if prepare is None else lambda due: prepare(load_round(due))
+    run_batch = None if batch_step is None else lambda due, _now: batch_step(load_round(due))
+    return Job(
+        name,
+        list_due,
+        run_step,
+        prepare_due,
+        among=and_(Round.state.in_(states), *conditions),
+        piece=run_batch,
+    )
 
 
 def _to_open(round_: Round) -> datetime | None:
@@ -208,11 +215,11 @@ JOBS = (
     _job(
         "round.enrol",
         ("frozen",),
-        lambda r: r.state_since,
+        lambda round_: round_.state_since,
         lambda _by, round_, _now: enrolment.finish(round_),
         queries.enrolling,
-        only=[queries.ENROLLING],
-        piece=enrolment.write_some,
+        conditions=[queries.ENROLLING],
+        batch_step=enrolment.write_some,
     ),
     *keeper_jobs.JOBS,
     _job("round.open", ("frozen",), _to_open, actions.open_round),
@@ -220,30 +227,32 @@ JOBS = (
     _job(
         "round.close",
         ("open",),
-        lambda r: r.closes_at,
+        lambda round_: round_.closes_at,
         actions.close_round,
-        ahead=roots.figure,
-        only=[Round.closes_at <= NOW],
+        prepare=roots.figure,
+        conditions=[Round.closes_at <= NOW],
     ),
-    _job("round.enter", ("closed",), lambda r: r.state_since, actions.enter),
+    _job("round.enter", ("closed",), lambda round_: round_.state_since, actions.enter),
     *reconcile_jobs.JOBS,
     _job(
         "round.unseal",
         ("reconciled",),
         _to_unseal,
         count_actions.unseal,
-        ahead=count_actions.ready,
+        prepare=count_actions.ready,
     ),
     _job(
         "round.finish_opening",
         ("reconciled",),
         _to_finish_opening,
         count_actions.finish_opening,
-        only=[Round.ballots.is_not(None), Round.opened_at.is_(None)],
-        piece=count_actions.drop_some,
+        conditions=[Round.ballots.is_not(None), Round.opened_at.is_(None)],
+        batch_step=count_actions.drop_some,
     ),
     replace(
-        _job("round.count", ("reconciled",), _to_count, count_actions.count_round, ahead=count_actions.found),
+        _job(
+            "round.count", ("reconciled",), _to_count, count_actions.count_round, prepare=count_actions.found
+        ),
         due=_uncounted,
     ),
     _job(
@@ -252,8 +261,8 @@ JOBS = (
         _to_fix_void,
         result_actions.fix_void,
         queries.with_key,
-        ahead=roots.figure,
-        only=[queries.HAS_KEY],
+        prepare=roots.figure,
+        conditions=[queries.HAS_KEY],
     ),
     _job(
         "round.destroy_key",
@@ -261,18 +270,18 @@ JOBS = (
         _to_destroy,
         count_actions.destroy_key,
         queries.with_key,
-        ahead=count_actions.recounted,
-        only=[queries.HAS_KEY],
-        piece=count_actions.drop_some,
+        prepare=count_actions.recounted,
+        conditions=[queries.HAS_KEY],
+        batch_step=count_actions.drop_some,
     ),
     replace(
         _job(
             "round.result",
             ("adopted",),
-            lambda r: r.state_since,
+            lambda round_: round_.state_since,
             result_actions.post_result,
             queries.without_notice,
-            ahead=round_files.attachments,
+            prepare=round_files.attachments,
         ),
         turns_on=moved_lately(Round),
     ),

@@ -48,10 +48,10 @@ def _tell(round_: Round, since: dict[str, str], now: datetime) -> None:
     Everyone is told, because an earlier voter may have changed their ballot since the backup.
     """
     url, place = f"/rounds/{round_.code}", queries.place_of(round_)
-    staff = {one.person_id for one in people.holders(round_.path, now, ("worker", "moderator"))}
+    staff = {holder.person_id for holder in people.holders(round_.path, now, ("worker", "moderator"))}
     send_notification(staff, build_message(FORGOTTEN, round=round_.code, since=since), url, now, at_once=True)
     if round_.opens_at <= now and (round_.extended_from is None or now < round_.closes_at):
-        words = build_message(AGAIN_BUT_PAPER if round_.on_paper else AGAIN, place=place.name, since=since)
+        message = build_message(AGAIN_BUT_PAPER if round_.on_paper else AGAIN, place=place.name, since=since)
         delivery.announce(
-            place, round_.ref, f"restored-{now:%Y%m%d%H%M}", words, url, now + RESULT_IS_NEWS, now
+            place, round_.ref, f"restored-{now:%Y%m%d%H%M}", message, url, now + RESULT_IS_NEWS, now
         )

@@ -85,9 +85,15 @@ def after_void(round_: Round) -> tuple[list[str], bool]:
     """
     if round_.state != "void":
         return [], False
-    every = queries.proposals_of(round_.id)
-    stay = [one.title for one in every if one.state == "approved" and one.state_since <= round_.state_since]
-    return stay, any(one.state == "on_ballot" for one in every) and not lacks_money(round_)
+    proposals = queries.proposals_of(round_.id)
+    approved_titles = [
+        proposal.title
+        for proposal in proposals
+        if proposal.state == "approved" and proposal.state_since <= round_.state_since
+    ]
+    return approved_titles, any(proposal.state == "on_ballot" for proposal in proposals) and not lacks_money(
+        round_
+    )
 
 
 def roll_awaited(round_: Round) -> datetime | None:
@@ -107,31 +113,40 @@ def course(round_: Round, by_channel: Mapping[str, int], waiting: Waiting, now: 
     if round_.state == "void":
         closed = [_vote(round_, "done", now)] if round_.closes_at <= round_.state_since else []
         return [*closed, Step(_("本轮作废"), "done", at=round_.state_since)]
-    going = AT[round_.state]
-    until, waits = None, False
+    current_index = AT[round_.state]
+    until, waits_for_paper = None, False
     if round_.state == "entering" and by_channel.get("paper"):
-        waits = not waiting.entered
-        until = reconcile_queries.entering_until(round_) if waits else None
-    if round_.state == "entering" and not waits:
-        going = ORDER.index("reconcile")
-    state = {name: "done" if n < going else "now" if n == going else "next" for n, name in enumerate(ORDER)}
-    late = waits and until is not None and until <= now
+        waits_for_paper = not waiting.entered
+        until = reconcile_queries.entering_until(round_) if waits_for_paper else None
+    if round_.state == "entering" and not waits_for_paper:
+        current_index = ORDER.index("reconcile")
+    state = {
+        name: "done" if index < current_index else "now" if index == current_index else "next"
+        for index, name in enumerate(ORDER)
+    }
+    late = waits_for_paper and until is not None and until <= now
     entering = Step(
         _("录入纸质选票"),
         "late" if late else state["enter"],
         _("社区两位工作人员各录一遍，不一致的由第三人裁定。") if state["enter"] != "done" else "",
-        ends=until if waits else None,
+        ends=until if waits_for_paper else None,
     )
-    begun = [
+    opening_steps = [
         _vote(round_, state["vote"], now),
         *([entering] if "paper" in round_.channels.split() else []),
     ]
     if waiting.held:
-        over = [_reconcile(round_, "done")] if waiting.differs or state["reconcile"] == "done" else []
-        over += [_count(round_, "done")] if round_.opened_at else []
-        return [*begun, *over, Step(_("议事会表决作废"), "now", _("这一轮只能作废；通过后30天内重新投票。"))]
+        finished_steps = (
+            [_reconcile(round_, "done")] if waiting.differs or state["reconcile"] == "done" else []
+        )
+        finished_steps += [_count(round_, "done")] if round_.opened_at else []
+        return [
+            *opening_steps,
+            *finished_steps,
+            Step(_("议事会表决作废"), "now", _("这一轮只能作废；通过后30天内重新投票。")),
+        ]
     return [
-        *begun,
+        *opening_steps,
         _reconcile(round_, state["reconcile"]),
         _count(round_, state["count"]),
         _adopt(round_, state["adopt"]),
@@ -152,9 +167,9 @@ def _vote(round_: Round, state: str, now: datetime) -> Step:
 
 def _reconcile(round_: Round, state: str) -> Step:
     """Build the round's timeline step for reconciling the ballot counts."""
-    told = _("系统核对登记的人数和选票数；对不上的，社区要书面说明。") if state != "done" else ""
+    text = _("系统核对登记的人数和选票数；对不上的，社区要书面说明。") if state != "done" else ""
     url = url_for("voting.reconciliation", code=round_.code) if state != "next" else ""
-    return Step(_("核对票数"), state, told, url)
+    return Step(_("核对票数"), state, text, url)
 
 
 def _count(round_: Round, state: str) -> Step:
@@ -168,12 +183,14 @@ def _count(round_: Round, state: str) -> Step:
         and not round_.opened_at
     ):
         return Step(_("开票和计票"), state, _("等两个保管人交回开票钥匙的份额。"))
-    if state == "now" and (explained := progress.read(round_.code)):
-        done, many = explained
-        said = _(
-            "票已经计完，正在算每个项目为什么入选或没有入选：第 %(n)s 个，共 %(of)s 个。", n=done + 1, of=many
+    if state == "now" and (explanation_progress := progress.read(round_.code)):
+        done, total = explanation_progress
+        text = _(
+            "票已经计完，正在算每个项目为什么入选或没有入选：第 %(n)s 个，共 %(of)s 个。",
+            n=done + 1,
+            of=total,
         )
-        return Step(_("开票和计票"), state, said)
+        return Step(_("开票和计票"), state, text)
     return Step(_("开票和计票"), state, _("由系统打乱次序后开票，按冻结的规则计票；有并列的，公开抽签。"))
 
 
@@ -187,20 +204,24 @@ def _adopt(round_: Round, state: str) -> Step:
 def _result(round_: Round, state: str) -> Step:
     """Build the round's timeline step for the public notice of the result."""
     url = url_for("voting.result", code=round_.code) if state == "now" else ""
-    told = _("结果、每个项目的说明和匿名投票记录都公示。")
+    text = _("结果、每个项目的说明和匿名投票记录都公示。")
     if round_.ballots is not None and round_.ballots < round_.records_from:
-        told = _("结果和每个项目的说明都公示；选票太少，不公布逐张记录。")
-    return Step(_("公示结果"), "done" if state == "now" else state, told, url)
+        text = _("结果和每个项目的说明都公示；选票太少，不公布逐张记录。")
+    return Step(_("公示结果"), "done" if state == "now" else state, text, url)
 
 
 def _by_council(round_: Round) -> list[Step]:
     """Build the timeline of a round that the council decides instead of the residents."""
-    over = round_.state in ("adopted", "void")
+    is_finished = round_.state in ("adopted", "void")
     steps = []
     if not round_.without_vote:
-        why = _("收到的选票没有一张有效。") if round_.invalid else _("延长后投票人数仍不够，选票没有开启。")
-        steps.append(Step(_("居民投票"), "done", why, ends=round_.closes_at))
-    ended = _("本轮作废") if round_.state == "void" else _("公示结果")
-    steps.append(Step(_("居民议事会逐项表决"), "done" if over else "now"))
-    steps.append(Step(ended, "done" if over else "next", at=round_.state_since if over else None))
+        reason = (
+            _("收到的选票没有一张有效。") if round_.invalid else _("延长后投票人数仍不够，选票没有开启。")
+        )
+        steps.append(Step(_("居民投票"), "done", reason, ends=round_.closes_at))
+    final_title = _("本轮作废") if round_.state == "void" else _("公示结果")
+    steps.append(Step(_("居民议事会逐项表决"), "done" if is_finished else "now"))
+    steps.append(
+        Step(final_title, "done" if is_finished else "next", at=round_.state_since if is_finished else None)
+    )
     return steps

@@ -32,5 +32,5 @@ PANELS: tuple[Panel, ...] = (
 
 def shown(round_: Round, actor: Actor | None, now: datetime) -> list[Markup]:
     """Render the round page's panels that apply, in order."""
-    made = (panel(round_, actor, now) for panel in PANELS)
-    return [part for part in made if part is not None]
+    rendered = (panel(round_, actor, now) for panel in PANELS)
+    return [part for part in rendered if part is not None]

@@ -41,7 +41,7 @@ def index(place: str, year: Slug) -> Any:
         place=community,
         year=year,
         rounds=rounds,
-        closes={one.id: get_closing_time(one, now()) for one in rounds},
+        closes={round_.id: get_closing_time(round_, now()) for round_ in rounds},
         pages=pages,
         may_group=may(get_actor_or_none(), "ballot.group", community.id, community.path),
         may_simulate=may(get_actor_or_none(), "round.simulate", community.id, community.path),
@@ -59,14 +59,14 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
     """Render a round's public page: projects, turnout, timeline and any motion to void it."""
     actor = get_actor_or_none()
     by_channel = queries.turnout(round_.id)
-    waiting = round_course.waiting(round_)
-    motion = waiting.motion if round_.state in rules.RUNNING else None
+    pending = round_course.waiting(round_)
+    motion = pending.motion if round_.state in rules.RUNNING else None
     needs_consent = motion is not None and void_queries.needs_consent(round_, motion)
     if motion is not None:
         record_version(motion.id)
-    steps = round_course.course(round_, by_channel, waiting, now())
+    steps = round_course.course(round_, by_channel, pending, now())
     lines = queries.projects(round_.id)
-    staying, again = round_course.after_void(round_)
+    approved_titles, will_repeat = round_course.after_void(round_)
     if round_.without_vote:
         form.offer(rules.GROUNDS_WITHOUT_VOTE)
     return render_template(
@@ -79,15 +79,15 @@ def _round_page(round_: Round, form: VoidForm, refused: Refused | None) -> Any:
         crumbs=pages.breadcrumbs(round_),
         lines=lines,
         map=ballot_map.on_page(lines),
-        held=waiting.held,
+        held=pending.held,
         roll_until=round_course.roll_awaited(round_),
         review_until=review_until(round_, now()) if round_.state == "void" else None,
-        staying=staying,
-        again=again,
+        staying=approved_titles,
+        again=will_repeat,
         may_recount=round_.state in rules.COUNTED
         and round_.ballots is not None
         and may(actor, "round.recount", round_.place_id, round_.path),
-        difference=reconcile_pages.difference(round_, actor) if waiting.differs else "",
+        difference=reconcile_pages.difference(round_, actor) if pending.differs else "",
         panels=round_panels.shown(round_, actor, now()),
         by_channel=by_channel,
         voted=sum(by_channel.values()),

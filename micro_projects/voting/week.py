@@ -36,22 +36,24 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if "worker" not in actor.roles:
         return []
     rounds = db.session.execute(*_rounds(actor)).all()
-    voting = {row[0].id: row[0] for row in rounds if row[0].state != "entering"}
-    found = [
-        DeskItem(what, endpoint, {"code": round_.code}, get_closing_time(round_, now), {"round": round_.code})
+    voting_rounds = {row[0].id: row[0] for row in rounds if row[0].state != "entering"}
+    tasks = [
+        DeskItem(
+            msgid, endpoint, {"code": round_.code}, get_closing_time(round_, now), {"round": round_.code}
+        )
         for round_, letters, ballots, booth in rounds
-        if round_.id in voting
-        for channel, waits, what, endpoint in (
+        if round_.id in voting_rounds
+        for channel, is_pending, msgid, endpoint in (
             ("letter_code", letters, LETTERS, "voting.letters"),
             ("paper", not ballots, BALLOTS, "voting.paper"),
             ("booth", not booth, ANNOUNCE, "voting.booths"),
         )
-        if channel in round_.channels.split() and waits
+        if channel in round_.channels.split() and is_pending
     ]
-    found += _booths(voting, now)
+    tasks += _booths(voting_rounds, now)
     for round_ in (row[0] for row in rounds if row[0].state == "entering"):
-        found += _rulings(round_, actor)
-    return found
+        tasks += _rulings(round_, actor)
+    return tasks
 
 
 @built_once
@@ -81,33 +83,34 @@ def _ballots_printed() -> ColumnElement[bool]:
 
 def _booth_announced() -> ColumnElement[bool]:
     """Return the SQL condition that a round has a booth shift that was not cancelled before it began."""
-    stands = BoothShift.closed_at.is_(None) | (BoothShift.closed_at >= BoothShift.starts_at)
-    return exists().where(BoothShift.round_id == Round.id, stands)
+    not_cancelled = BoothShift.closed_at.is_(None) | (BoothShift.closed_at >= BoothShift.starts_at)
+    return exists().where(BoothShift.round_id == Round.id, not_cancelled)
 
 
-def _booths(voting: dict[int, Round], now: datetime) -> Iterator[DeskItem]:
+def _booths(rounds: dict[int, Round], now: datetime) -> Iterator[DeskItem]:
     """Yield a task for each booth shift that is in progress or starts within a day."""
-    if not any("booth" in one.channels.split() for one in voting.values()):
+    if not any("booth" in round_.channels.split() for round_ in rounds.values()):
         return
     query = select(BoothShift).where(
-        BoothShift.round_id.in_(voting),
+        BoothShift.round_id.in_(rounds),
         BoothShift.closed_at.is_(None),
         BoothShift.ends_at > now,
         BoothShift.starts_at < now + SOON,
     )
     for shift in db.session.scalars(query.order_by(BoothShift.starts_at)):
-        args = {"code": voting[shift.round_id].code, "number": shift.number}
+        args = {"code": rounds[shift.round_id].code, "number": shift.number}
         yield DeskItem(BOOTH, "voting.booth_shift", args, shift.ends_at, {"venue": shift.venue})
 
 
 def _rulings(round_: Round, actor: Actor) -> Iterator[DeskItem]:
     """Yield a task if the round has unsettled ballots that the actor may settle, having made neither entry."""
-    mine = [
-        one
-        for one in entry_queries.differences(round_.id)
-        if one.settlement is None and actor.person_id not in (one.first.by_id, one.second.by_id)
+    to_settle = [
+        difference
+        for difference in entry_queries.differences(round_.id)
+        if difference.settlement is None
+        and actor.person_id not in (difference.first.by_id, difference.second.by_id)
     ]
-    if mine:
-        facts = {"round": round_.code, "count": str(len(mine))}
+    if to_settle:
+        facts = {"round": round_.code, "count": str(len(to_settle))}
         until = entry_queries.deadline(round_)
         yield DeskItem(RULE, "voting.paper_differences", {"code": round_.code}, until, facts)

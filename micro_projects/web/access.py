@@ -77,13 +77,13 @@ def permit(by: Actor, act: str, place_id: int, path: str) -> None:
     require(by.person_id is not None, NOT_ALLOWED)
     if allowed.who == "signed_in":
         return
-    listed = by.roll_entry(place_id) is not None
+    is_on_roll = by.roll_entry(place_id) is not None
     if allowed.who == "on_roll":
-        require(listed, NOT_ON_ROLL)
+        require(is_on_roll, NOT_ON_ROLL)
     elif allowed.who == "role":
         require(by.holds(allowed.roles, path), NOT_ALLOWED)
     else:
-        require(listed or by.holds(allowed.roles, path), NOT_ON_ROLL)
+        require(is_on_roll or by.holds(allowed.roles, path), NOT_ON_ROLL)
 
 
 def may(by: Actor | None, act: str, place_id: int, path: str) -> bool:
@@ -115,7 +115,7 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
     view runs.
     """
 
-    def guard(view: View) -> View:
+    def decorate(view: View) -> View:
         """Wrap the view with the permission check, and record which permission it needs."""
 
         @wraps(view)
@@ -123,8 +123,8 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
             """Try the fast path, if any; otherwise redirect anonymous users to sign in, raise `Refused` (403)
             without the permission, or call the view.
             """
-            if first and (answer := first(*args, **kwargs)) is not None:
-                return answer
+            if first and (response := first(*args, **kwargs)) is not None:
+                return response
             allowed = TABLE[act]
             if allowed.who != "anyone":
                 if not current_user.is_authenticated:
@@ -133,15 +133,15 @@ def allow(act: str, *, first: Callable[..., Any] | None = None) -> Callable[[Vie
                 actor: Actor = current_user.actor
                 require(allowed.who != "role" or actor.roles & allowed.roles, NOT_ALLOWED)
                 require(allowed.who != "on_roll" or actor.rolls, NOT_ON_ROLL)
-                either = actor.rolls or actor.roles & allowed.roles
-                require(allowed.who != "on_roll_or_role" or either, NOT_ON_ROLL)
+                on_roll_or_staff = actor.rolls or actor.roles & allowed.roles
+                require(allowed.who != "on_roll_or_role" or on_roll_or_staff, NOT_ON_ROLL)
                 require(allowed.who != "clock", NOT_ALLOWED)
             return view(*args, **kwargs)
 
         GUARDED[guarded] = act
         return guarded  # type: ignore[return-value]
 
-    return guard
+    return decorate
 
 
 def _sign_in_first() -> str:

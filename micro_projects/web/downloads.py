@@ -15,8 +15,8 @@ def save_as(answer: Response, name: str, *, inline: bool = False) -> None:
 
     With `inline`, the browser displays the file.
     """
-    plain = _NOT_PLAIN.sub("_", name)
-    whole = "" if plain == name else f"; filename*=UTF-8''{quote(name, safe='')}"
+    ascii_name = _NOT_PLAIN.sub("_", name)
+    utf8_parameter = "" if ascii_name == name else f"; filename*=UTF-8''{quote(name, safe='')}"
     answer.headers["Content-Disposition"] = (
-        f'{"inline" if inline else "attachment"}; filename="{plain}"{whole}'
+        f'{"inline" if inline else "attachment"}; filename="{ascii_name}"{utf8_parameter}'
     )

@@ -100,8 +100,8 @@ _BY_STATUS = {404: NOT_FOUND, 413: TOO_LARGE}
 
 def translate_refusal(refusal: Refusal, facts: dict[str, Any]) -> tuple[str, str]:
     """Return a refusal's reason and next step in the request's language, with `facts` filled in."""
-    shown = {name: _shown(name, value) for name, value in facts.items()}
-    return _fill(_(refusal.why), shown), _fill(_(refusal.next), shown)
+    formatted = {name: _shown(name, value) for name, value in facts.items()}
+    return _fill(_(refusal.why), formatted), _fill(_(refusal.next), formatted)
 
 
 def format_refusal(refused: Refused) -> str:
@@ -141,11 +141,11 @@ def _fill(text: str, facts: dict[str, Any]) -> str:
 
 def build_problem(refusal: Refusal, facts: dict[str, Any] | None = None, **members: Any) -> Response:
     """Return a refusal as problem JSON (RFC 9457), with any further `members`."""
-    why, then = translate_refusal(refusal, facts or {})
+    reason, next_step = translate_refusal(refusal, facts or {})
     problem = jsonify(
         type=f"urn:micro-projects:refusal:{refusal.code}",
-        title=why,
-        detail=then,
+        title=reason,
+        detail=next_step,
         status=refusal.status,
         request_id=get_request_id(),
         **members,
@@ -158,12 +158,12 @@ def answer(refusal: Refusal, facts: dict[str, Any] | None = None) -> tuple[Respo
     """Return the response and status code for a refusal: problem JSON for API clients, otherwise the error page."""
     if request.path.startswith("/api/") or request.accept_mimetypes.best == PROBLEM:
         return build_problem(refusal, facts), refusal.status
-    why, then = translate_refusal(refusal, facts or {})
+    reason, next_step = translate_refusal(refusal, facts or {})
     page = render_template(
         "_frame/refusal.html",
         refusal=refusal,
-        why=why,
-        next=then,
+        why=reason,
+        next=next_step,
         status=refusal.status,
         back_url=came_from(),
     )
@@ -180,8 +180,8 @@ def init(app: Flask) -> None:
         """
         if error.refusal.status < 500 and ACTED not in request.environ and was_done(now()):
             return sent_before(error)
-        said = answer(error.refusal, error.facts)
-        return (*said, {"Retry-After": str(AGAIN_SECONDS)}) if said[1] == 503 else said
+        response = answer(error.refusal, error.facts)
+        return (*response, {"Retry-After": str(AGAIN_SECONDS)}) if response[1] == 503 else response
 
     @app.errorhandler(SentBefore)
     def sent_before(error: Exception) -> Any:
@@ -189,8 +189,8 @@ def init(app: Flask) -> None:
         processed.
         """
         request.environ[ACTED] = True
-        where = where_it_led()
-        return redirect(where, 303) if where else answer(DONE_BEFORE)
+        redirect_url = where_it_led()
+        return redirect(redirect_url, 303) if redirect_url else answer(DONE_BEFORE)
 
     @app.errorhandler(CSRFError)
     def expired(error: CSRFError) -> Any:
@@ -230,12 +230,12 @@ def init(app: Flask) -> None:
         return answer(_what_became(error, UNAVAILABLE if unavailable else BROKEN))
 
 
-def _what_became(error: Exception, nothing_done: Refusal) -> Refusal:
-    """Choose the error message by the write's outcome: unknown, committed, or else `nothing_done`."""
+def _what_became(error: Exception, fallback: Refusal) -> Refusal:
+    """Choose the error message by the write's outcome: unknown, committed, or else `fallback`."""
     if getattr(getattr(error, "orig", None), "unanswered", False):
         g.unanswered = True
         return UNANSWERED
-    return DONE_UNSEEN if request.environ.get(ACTED) else nothing_done
+    return DONE_UNSEEN if request.environ.get(ACTED) else fallback
 
 
 def is_unavailable(error: Exception) -> bool:
@@ -260,7 +260,7 @@ def cause(error: Exception) -> Refused | None:
         return Refused(OTHER_KEY)
     if isinstance(error, FileNotFoundError | NotADirectoryError | IsADirectoryError) and error.filename:
         return Refused(NO_PATH, what=str(error))
-    told = getattr(error, "orig", None) or error
-    if not is_unavailable(error) and getattr(told, "sqlite_errorcode", 0) & 0xFF not in _DAMAGED:
+    original = getattr(error, "orig", None) or error
+    if not is_unavailable(error) and getattr(original, "sqlite_errorcode", 0) & 0xFF not in _DAMAGED:
         return None
-    return Refused(NO_STORE, what=" ".join(str(told).split()))
+    return Refused(NO_STORE, what=" ".join(str(original).split()))

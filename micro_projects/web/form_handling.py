@@ -75,54 +75,60 @@ def handle_form(
     if request.method in ("GET", "HEAD"):
         return page(None)
     if form is not None and not form.validate():
-        wrong = [str(error) for _field, error in mistakes(form)]
-        return _again(partial(page, None), 422, wrong, said_wrong(form))
+        errors = [str(error) for _field, error in mistakes(form)]
+        return _again(partial(page, None), 422, errors, said_wrong(form))
     try:
-        found = [ahead()] if ahead else []
+        prepared = [ahead()] if ahead else []
         with within() as now:
-            done = do(now, *found)
+            result = do(now, *prepared)
     except Refused as refused:
         if request.accept_mimetypes.best == PROBLEM:
             raise
-        why, _then = translate_refusal(refused.refusal, refused.facts)
-        return _again(partial(page, refused), refused.refusal.status, [why], format_refusal_lines(refused))
-    after = then if isinstance(then, str) else then(done)
-    return redirect(after, 303) if isinstance(after, str) else after
+        reason, _next_step = translate_refusal(refused.refusal, refused.facts)
+        return _again(partial(page, refused), refused.refusal.status, [reason], format_refusal_lines(refused))
+    destination = then if isinstance(then, str) else then(result)
+    return redirect(destination, 303) if isinstance(destination, str) else destination
 
 
-def _again(page: Callable[[], Any], status: int, why: list[str], said: list[str]) -> Response:
+def _again(
+    render_page: Callable[[], Any], status: int, reasons: list[str], error_lines: list[str]
+) -> Response:
     """Redisplay the page with `status`.
 
     If it no longer shows the error (a concurrent change removed the form), insert it.
     """
-    response = make_response(page())
+    response = make_response(render_page())
     if response.status_code != 303:
-        _complete(response, why, said)
+        _complete(response, reasons, error_lines)
     response.status_code = status
     return response
 
 
-def _complete(response: Response, why: Sequence[str] = (), said: Sequence[str] = ()) -> None:
-    """Insert into an HTML response the error lines `said` (unless it already shows one of `why`) and any submitted
+def _complete(response: Response, reasons: Sequence[str] = (), error_lines: Sequence[str] = ()) -> None:
+    """Insert into an HTML response the error lines `error_lines` (unless it already shows one of `reasons`) and any submitted
     long texts it lacks, so that nothing typed is lost.
     """
     if response.mimetype != "text/html" or response.is_streamed:
         return
-    before, place, after = response.get_data(as_text=True).rpartition(_UNSAID)
-    if not place:
+    before, marker, after = response.get_data(as_text=True).rpartition(_UNSAID)
+    if not marker:
         return
-    shown = _squeezed(unescape(before + after))
-    told = () if any(_squeezed(one) in shown for one in why) else said
+    page_text = _squeezed(unescape(before + after))
+    missing_errors = () if any(_squeezed(reason) in page_text for reason in reasons) else error_lines
     # otherwise the text may have been saved
-    written = _written() if told or ACTED not in request.environ else ()
-    lost = [(label, without_identity(typed)) for label, typed in written if _squeezed(typed) not in shown]
-    unsure = "unanswered" in g
-    unsaid = (
-        render_template("_frame/_unsaid.html", lines=told, written=lost, unsure=unsure)
-        if told or lost
+    submitted = _written() if missing_errors or ACTED not in request.environ else ()
+    lost_texts = [
+        (label, without_identity(value)) for label, value in submitted if _squeezed(value) not in page_text
+    ]
+    outcome_unknown = "unanswered" in g
+    feedback = (
+        render_template(
+            "_frame/_unsaid.html", lines=missing_errors, written=lost_texts, unsure=outcome_unknown
+        )
+        if missing_errors or lost_texts
         else ""
     )
-    response.set_data(before + unsaid + after)
+    response.set_data(before + feedback + after)
 
 
 def _squeezed(text: str) -> str:
@@ -134,13 +140,15 @@ def _written() -> Iterator[tuple[str, str]]:
     """Yield (label, text) for each submitted long text; the label is "" if no form of this request defines the
     field.
     """
-    known = g.get("long_texts", {})
-    others = set() if known else long_names()
-    for name, typed in request.form.items():
-        if name in known:
-            yield known[name].label.text, clean_paragraphs(typed)
-        elif (_USUAL.fullmatch(name) or name.rpartition("-")[2] in others) and not _CHOICE.fullmatch(typed):
-            yield "", clean_paragraphs(typed)
+    long_fields = g.get("long_texts", {})
+    long_field_names = set() if long_fields else long_names()
+    for name, value in request.form.items():
+        if name in long_fields:
+            yield long_fields[name].label.text, clean_paragraphs(value)
+        elif (
+            _USUAL.fullmatch(name) or name.rpartition("-")[2] in long_field_names
+        ) and not _CHOICE.fullmatch(value):
+            yield "", clean_paragraphs(value)
 
 
 def _would_be_lost() -> bool:

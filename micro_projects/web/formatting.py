@@ -84,29 +84,29 @@ def format_spoken_money(value: Money | None, *, lang: str | None = None) -> str:
     """Format an amount as people say it, such as ``20万元`` or ``¥200,000``. It is shortened but never rounded."""
     if value is None:
         return "—"
-    plain = str(value).removesuffix(".00")
+    text = str(value).removesuffix(".00")
     if (lang or language()) != "zh":
-        return plain
+        return text
     for unit, yuan in (("亿", 10**8), ("万", 10**4)):  # zh only
         hundredths, rest = divmod(value.fen, yuan)
         if hundredths >= 100 and not rest:
             number = f"{hundredths // 100}.{hundredths % 100:02d}".rstrip("0").rstrip(".")
             return f"{number}{unit}元"  # zh only
-    return f"{plain.replace('¥', '')}元"  # zh only
+    return f"{text.replace('¥', '')}元"  # zh only
 
 
 def format_rough_money(value: Money, *, lang: str | None = None) -> str:
     """Format a headline amount. One that cannot be said briefly is rounded and marked so: ``约36.55万元``."""
     rounded = Money((value.fen + 50_00) // 100_00 * 100_00) if value >= Money.yuan(10_000) else value
-    about = "" if rounded == value else "约" if (lang or language()) == "zh" else "≈"  # zh only
-    return about + format_spoken_money(rounded, lang=lang)
+    prefix = "" if rounded == value else "约" if (lang or language()) == "zh" else "≈"  # zh only
+    return prefix + format_spoken_money(rounded, lang=lang)
 
 
 def build_tel_url(text: str) -> str:
     """Return a ``tel:`` URL for the first phone number in `text`, or "" if there is none."""
     # A space after five or more digits separates two numbers; after fewer, the groups of one.
-    found = re.search(r"\+?\d(?:[\d()-]|(?<!\d{5}) )+\d", unicodedata.normalize("NFKC", text), re.ASCII)
-    return "tel:" + re.sub(r"[() -]", "", found[0]) if found else ""
+    match = re.search(r"\+?\d(?:[\d()-]|(?<!\d{5}) )+\d", unicodedata.normalize("NFKC", text), re.ASCII)
+    return "tel:" + re.sub(r"[() -]", "", match[0]) if match else ""
 
 
 def change(value: Money) -> str:

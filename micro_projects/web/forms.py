@@ -65,7 +65,9 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
             after an error.
             """
             filters = unbound_field.kwargs.get("filters", [])
-            cleaner = next((f for kind, f in _CLEANERS if issubclass(unbound_field.field_class, kind)), None)
+            cleaner = next(
+                (clean for kind, clean in _CLEANERS if issubclass(unbound_field.field_class, kind)), None
+            )
             if cleaner:
                 filters = [cleaner, *filters]
             field = unbound_field.bind(form=form, filters=filters, **options)
@@ -78,16 +80,16 @@ class Form(FlaskForm):  # type: ignore[misc]  # the library has no types
         for field in self:
             if isinstance(field.data, Decimal) and not field.data.is_finite():
                 field.data = None
-        fine: bool = super().validate(extra_validators)
+        is_valid: bool = super().validate(extra_validators)
         for field in self:
             if isinstance(field.data, date) and field.data.year not in YEARS:
                 field.errors = [*field.errors, field.gettext("请核对年份。")]
-                fine = False
+                is_valid = False
             elif not field.errors and field.short_name not in self.OPEN_ENDED and _is_far(field.data):
-                most = YEARS_AHEAD[type(field.data)]
-                field.errors = [_l("请核对年份：不能晚于%(years)d年以后。", years=most)]
-                fine = False
-        return fine
+                max_years = YEARS_AHEAD[type(field.data)]
+                field.errors = [_l("请核对年份：不能晚于%(years)d年以后。", years=max_years)]
+                is_valid = False
+        return is_valid
 
 
 def _is_given_back(field: UnboundField) -> bool:
@@ -102,16 +104,20 @@ def long_names(kind: type[Form] = Form) -> set[str]:
     """Return the names of redisplayable long text fields in `kind` and its subclasses, for requests that built no
     form.
     """
-    own = {name for name, one in vars(kind).items() if isinstance(one, UnboundField) and _is_given_back(one)}
-    return own.union(*map(long_names, kind.__subclasses__()))
+    names = {
+        name
+        for name, field in vars(kind).items()
+        if isinstance(field, UnboundField) and _is_given_back(field)
+    }
+    return names.union(*map(long_names, kind.__subclasses__()))
 
 
-def _is_far(typed: object) -> bool:
+def _is_far(value: object) -> bool:
     """Return whether the value is a date more than `YEARS_AHEAD` years from today."""
-    if not isinstance(typed, date):
+    if not isinstance(value, date):
         return False
-    day = typed.date() if isinstance(typed, datetime) else typed
-    return day > now().astimezone(formatting.ZONE).date() + timedelta(days=366 * YEARS_AHEAD[type(typed)])
+    day = value.date() if isinstance(value, datetime) else value
+    return day > now().astimezone(formatting.ZONE).date() + timedelta(days=366 * YEARS_AHEAD[type(value)])
 
 
 def mistakes(fields: Iterable[Field]) -> Iterator[tuple[Field, object]]:
@@ -129,11 +135,11 @@ def said_wrong(form: Form) -> list[str]:
 
 
 @cache
-def _messages(spoken: str) -> NullTranslations:
+def _messages(lang: str) -> NullTranslations:
     """Return the translations of form messages for a language code."""
-    if spoken == "en":
+    if lang == "en":
         return catalogue()  # untranslated messages keep WTForms' English
-    return Translations.load(messages_path(), [Locale.parse(LOCALES[spoken])], domain="wtforms")
+    return Translations.load(messages_path(), [Locale.parse(LOCALES[lang])], domain="wtforms")
 
 
 def _line(value: Any) -> Any:
@@ -220,7 +226,7 @@ def between(field: Field, first: datetime, last: datetime) -> None:
     """
     since, until = (at.astimezone(formatting.ZONE).date() for at in (first, last))
 
-    def check(_form: Any, typed: Field) -> None:
+    def check_date_range(_form: Any, typed: Field) -> None:
         """Raise `ValidationError` if the field's date is outside the allowed range."""
         if typed.data and not since <= typed.data <= until:
             days = {
@@ -229,7 +235,7 @@ def between(field: Field, first: datetime, last: datetime) -> None:
             }
             raise ValidationError(_l("请核对日期：应当在%(first)s到%(last)s之间。", **days))
 
-    field.validators = [*field.validators, check]
+    field.validators = [*field.validators, check_date_range]
 
 
 class MoneyField(Field):  # type: ignore[misc]  # the library has no types

@@ -58,20 +58,20 @@ class Waiting:
 
         After a batch of several, first wait until no more are arriving.
         """
-        there = 0
-        while self._crowded and there < len(self.wishes):
-            there = len(self.wishes)
+        queue_length = 0
+        while self._crowded and queue_length < len(self.wishes):
+            queue_length = len(self.wishes)
             time.sleep(LINGER)
         with self._counting:
-            taken = [self.wishes.popleft() for _ in range(len(self.wishes))]
-        self._crowded = len(taken) > 1
-        return taken
+            batch = [self.wishes.popleft() for _ in range(len(self.wishes))]
+        self._crowded = len(batch) > 1
+        return batch
 
 
 def waiting(do: Callable[..., Any]) -> Waiting:
     """Return this process's queue for the batch function `do`, creating it if needed."""
-    kinds: dict[Callable[..., Any], Waiting] = current_app.extensions.setdefault("together", {})
-    return kinds.setdefault(do, Waiting())
+    queues: dict[Callable[..., Any], Waiting] = current_app.extensions.setdefault("together", {})
+    return queues.setdefault(do, Waiting())
 
 
 def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused]]) -> tuple[T, datetime]:
@@ -82,43 +82,43 @@ def together(sent: S, do: Callable[[Sequence[S], datetime], Sequence[T | Refused
     """
     if db.session.registry.has():
         db.session.rollback()  # do not hold a read transaction while waiting
-    mine, others = _Wish(sent), waiting(do)
-    if others.join(mine):
-        with others.turn:
-            _act(others.take(), do)
-    mine.answered.wait()
-    refused = isinstance(mine.answer, BaseException)
+    write, queue = _Wish(sent), waiting(do)
+    if queue.join(write):
+        with queue.turn:
+            _act(queue.take(), do)
+    write.answered.wait()
+    refused = isinstance(write.answer, BaseException)
     if has_request_context():
         request.environ.pop(ACTED, None)  # the leader's flag may reflect other requests' writes
         if not refused:
             request.environ[ACTED] = True
     if refused:
-        raise mine.answer
-    assert mine.at is not None
-    return mine.answer, mine.at
+        raise write.answer
+    assert write.at is not None
+    return write.answer, write.at
 
 
-def _act(wishes: list[_Wish], do: Callable[[Sequence[Any], datetime], Sequence[Any]]) -> None:
+def _act(writes: list[_Wish], write_batch: Callable[[Sequence[Any], datetime], Sequence[Any]]) -> None:
     """Write a batch in one transaction and wake its callers.
 
-    If `do` raises, retry each request alone to isolate the failure.
+    If `write_batch` raises, retry each request alone to isolate the failure.
     """
-    doing = False
+    is_writing = False
     try:
         with begin_write(shared=True) as at:
-            doing = True
-            answers = do([one.sent for one in wishes], at)
-            doing = False
+            is_writing = True
+            results = write_batch([write.sent for write in writes], at)
+            is_writing = False
     except BaseException as error:
-        if doing and len(wishes) > 1:
-            for one in wishes:
-                _act([one], do)
+        if is_writing and len(writes) > 1:
+            for write in writes:
+                _act([write], write_batch)
         else:
-            for one in wishes:
-                one.answer = error
+            for write in writes:
+                write.answer = error
     else:
-        for one, answer in zip(wishes, answers, strict=True):
-            one.answer, one.at = answer, at
+        for write, result in zip(writes, results, strict=True):
+            write.answer, write.at = result, at
     finally:
-        for one in wishes:
-            one.answered.set()
+        for write in writes:
+            write.answered.set()

@@ -57,9 +57,9 @@ def require_new(what: str, now: datetime) -> None:
         return
     if _is_known(what, now):
         raise SentBefore
-    digest, ask = bytes.fromhex(g.sent), db.session.connection().execute
-    ask(*_forget(digest, now - KEPT))
-    ask(_NOTE, {"digest": digest, "at": now})
+    digest, execute = bytes.fromhex(g.sent), db.session.connection().execute
+    execute(*_forget(digest, now - KEPT))
+    execute(_NOTE, {"digest": digest, "at": now})
 
 
 def first_press(now: datetime) -> tuple[str, datetime | None]:
@@ -77,8 +77,8 @@ def first_press(now: datetime) -> tuple[str, datetime | None]:
 
 def was_done(now: datetime) -> bool:
     """Return whether the current form was already processed, which may be why it is now refused. Writes nothing."""
-    numbered = g.get("csrf_valid") and request.form.get(ONCE)
-    return bool(numbered) and (_is_known(PAGE, now) or _is_known(WORDS, now))
+    page_token = g.get("csrf_valid") and request.form.get(ONCE)
+    return bool(page_token) and (_is_known(PAGE, now) or _is_known(WORDS, now))
 
 
 def forget_submissions() -> None:
@@ -88,14 +88,14 @@ def forget_submissions() -> None:
     session[_ANEW] = secrets.token_urlsafe(6)
 
 
-def _is_known(what: str, now: datetime) -> bool:
-    """Return whether this form was already processed: from the same rendered page (`what` is `PAGE`), or recently
+def _is_known(mode: str, now: datetime) -> bool:
+    """Return whether this form was already processed: from the same rendered page (`mode` is `PAGE`), or recently
     with the same data (`WORDS`). Stores its digest in ``g.sent``.
     """
-    digest = _digest(what)
+    digest = _digest(mode)
     g.sent = digest.hex()
-    before = db.session.connection().execute(*_when(digest)).scalar()
-    return before is not None and (what == PAGE or now - before < SAME)
+    submitted_at = db.session.connection().execute(*_when(digest)).scalar()
+    return submitted_at is not None and (mode == PAGE or now - submitted_at < SAME)
 
 
 _SENT = cast(Table, SentForm.__table__)
@@ -111,23 +111,29 @@ def _when(sent: bytes) -> Select[datetime]:
 @built_once
 def _forget(sent: bytes, before: datetime) -> Delete:
     """Build a DELETE for the form submission digest `sent`, and for some of those recorded earlier than `before`."""
-    old = select(_SENT.c.digest).where(_SENT.c.at < before).order_by(_SENT.c.at).limit(FORGOTTEN).subquery()
+    expired = (
+        select(_SENT.c.digest).where(_SENT.c.at < before).order_by(_SENT.c.at).limit(FORGOTTEN).subquery()
+    )
     return delete(_SENT).where(
-        _SENT.c.digest.in_(select(old).union_all(select(type_coerce(sent, LargeBinary))))
+        _SENT.c.digest.in_(select(expired).union_all(select(type_coerce(sent, LargeBinary))))
     )
 
 
-def _digest(what: str) -> bytes:
+def _digest(mode: str) -> bytes:
     """Return the hash that identifies duplicate form submissions: of the path, data and files, with the page token
-    if `what` is `PAGE`, else the session.
+    if `mode` is `PAGE`, else the session.
     """
-    if what == PAGE and re.fullmatch("[0-9a-f]{64}", request.form.get(FIRST, "")):
+    if mode == PAGE and re.fullmatch("[0-9a-f]{64}", request.form.get(FIRST, "")):
         return bytes.fromhex(request.form[FIRST])
-    ours = {"csrf_token", ONCE}
-    whose = request.form[ONCE] if what == PAGE else session.get("csrf_token", "") + session.get(_ANEW, "")
-    typed = [(k, v) for k, v in request.values.items(multi=True) if k not in ours]  # also ?rank=, ?resident=
-    files = [(k, f.filename, _size(f)) for k, f in request.files.items(multi=True)]
-    return hashlib.sha256(json.dumps([whose, request.path, typed, files]).encode()).digest()
+    internal_fields = {"csrf_token", ONCE}
+    scope_token = (
+        request.form[ONCE] if mode == PAGE else session.get("csrf_token", "") + session.get(_ANEW, "")
+    )
+    fields = [
+        (name, value) for name, value in request.values.items(multi=True) if name not in internal_fields
+    ]  # also ?rank=, ?resident=
+    files = [(name, file.filename, _size(file)) for name, file in request.files.items(multi=True)]
+    return hashlib.sha256(json.dumps([scope_token, request.path, fields, files]).encode()).digest()
 
 
 def _size(file: FileStorage) -> int:
@@ -144,8 +150,8 @@ def was_left() -> bool:
 
 def where_it_led() -> str:
     """Return the URL that the original submission redirected to, or "" if the browser never received that response."""
-    sent, where = session.get(_LED, ("", ""))
-    return str(where) if sent == g.sent else ""
+    digest, url = session.get(_LED, ("", ""))
+    return str(url) if digest == g.sent else ""
 
 
 def init(app: Flask) -> None:

@@ -67,35 +67,36 @@ def told_in(table: Table, columns: Sequence[str], place: str = "") -> Choices:
 
 def parse_flags(table: Table, columns: Sequence[str]) -> Choices:
     """Return the choices in the running command's flags. Raises `click.BadParameter` for an invalid one."""
-    known = ", ".join(column.heading for column in table.columns)
+    known_headings = ", ".join(column.heading for column in table.columns)
     keys = {"": "", **{name: key for name, (key, _) in table.names.items()}}
-    mapped = {}
-    for one in columns:
-        heading, _, column = one.rpartition("=")
+    keys_by_heading = {}
+    for argument in columns:
+        heading, _, column = argument.rpartition("=")
         _require(
-            heading and normalize_heading(column) in keys, f"{one}: not HEADING=COLUMN with one of {known}"
+            heading and normalize_heading(column) in keys,
+            f"{argument}: not HEADING=COLUMN with one of {known_headings}",
         )
-        mapped[heading] = keys[normalize_heading(column)]
+        keys_by_heading[heading] = keys[normalize_heading(column)]
     values: dict[str, dict[str, str]] = {}
-    for one in get_flag("--value"):
-        column, _, change = one.partition(":")
+    for argument in get_flag("--value"):
+        column, _, change = argument.partition(":")
         old, equals, new = change.rpartition("=")
         key = keys.get(normalize_heading(column), "")
-        _require(key and equals, f"{one}: not COLUMN:OLD=NEW with one of {known}")
+        _require(key and equals, f"{argument}: not COLUMN:OLD=NEW with one of {known_headings}")
         values.setdefault(key, {})[clean_line(old)] = clean_line(new)
-    sheets = (one.partition("=") for one in get_flag("--sheet"))
+    sheets = (argument.partition("=") for argument in get_flag("--sheet"))
     heading_rows, hidden = _group_by_sheet("--heading-row"), "".join(get_flag("--hidden-rows"))
     _require(all(map(str.isdecimal, heading_rows.values())), "--heading-row takes one row number per sheet")
     _require(hidden in ("", READ, SKIP), "--hidden-rows is skip or read")
     kinds = {name: kind if equals else READ for name, equals, kind in sheets}
-    return Choices(mapped, kinds, values, _group_by_sheet("--skip-row"), heading_rows, hidden)
+    return Choices(keys_by_heading, kinds, values, _group_by_sheet("--skip-row"), heading_rows, hidden)
 
 
 def _group_by_sheet(flag: str) -> dict[str, str]:
     """Return a flag's ``[SHEET!]ROWS`` values, joined by sheet name."""
     rows: dict[str, list[str]] = {}
-    for one in get_flag(flag):
-        sheet, _, numbers = one.rpartition("!")
+    for argument in get_flag(flag):
+        sheet, _, numbers = argument.rpartition("!")
         rows.setdefault(sheet, []).append(numbers)
     return {sheet: ",".join(numbers) for sheet, numbers in rows.items()}
 

@@ -38,15 +38,15 @@ def explain_refusal(table: Table) -> Iterator[None]:
 
 def report_reading(table: Table, read: Read, faults: Sequence[Fault]) -> None:
     """Print a table's notes and guesses, then stop if there are faults."""
-    for one in read.notes:
-        click.echo(note(one), err=True)
+    for warning in read.notes:
+        click.echo(note(warning), err=True)
     stop_at_faults(faults, build_column_questions(table, read, {}, faults))
 
 
 def stop_at_faults(faults: Sequence[Fault], asked: ColumnQuestions | None) -> None:
     """If there are faults, print them grouped, with the flags that settle them, and exit with code 2."""
     if faults:
-        lines = format_faults(sorted(faults, key=lambda one: one.line), asked.sheet if asked else "")
+        lines = format_faults(sorted(faults, key=lambda fault: fault.line), asked.sheet if asked else "")
         click.echo("\n".join([*lines, *suggest_flags(asked, faults)]), err=True)
         sys.exit(2)
 
@@ -56,30 +56,36 @@ def suggest_flags(asked: ColumnQuestions | None, faults: Sequence[Fault] = ()) -
     if asked is None:
         return []
     flags = list(_suggest_mapping(asked)) if asked.unmapped else []
-    for one in asked.values:
-        if not one.answer:
-            options = f"  NEW: {', '.join(one.options[:MOST_LISTED])}" if one.options else ""
-            flags.append(f"--value {quote(f'{one.column}:{one.value}=NEW')}{options}")
+    for question in asked.values:
+        if not question.answer:
+            options = f"  NEW: {', '.join(question.options[:MOST_LISTED])}" if question.options else ""
+            flags.append(f"--value {quote(f'{question.column}:{question.value}=NEW')}{options}")
     flags += [
-        f"--column @{one.facts['cell'].rstrip('0123456789')}=" for one in faults if one.why == NO_HEADING
+        f"--column @{fault.facts['cell'].rstrip('0123456789')}="
+        for fault in faults
+        if fault.why == NO_HEADING
     ]
-    if rows := sorted({one.line for one in faults} - {0}):
+    if rows := sorted({fault.line for fault in faults} - {0}):
         flags.append(f"--skip-row {','.join(map(str, rows)) if len(rows) <= MOST_LISTED else 'ROWS'}")
     return [f"  {flag}" for flag in dict.fromkeys(flags)]
 
 
-def _suggest_mapping(asked: ColumnQuestions) -> Iterator[str]:
+def _suggest_mapping(questions: ColumnQuestions) -> Iterator[str]:
     """Yield the flags that choose a sheet or map a column."""
-    names = dict(asked.columns)
-    columns = [column for layout in asked.layouts for column in layout.columns]
-    for layout in asked.layouts:
+    names = dict(questions.columns)
+    columns = [column for layout in questions.layouts for column in layout.columns]
+    for layout in questions.layouts:
         if not layout.kind:
             yield f"--sheet {quote(layout.sheet + ('=KIND' if layout.columns else ''))}"
         if layout.has_hidden_rows:
             yield "--hidden-rows read"
-    for one in columns:
-        if one.suggestion:
-            yield f"--column {quote(f'{one.label}={names[one.suggestion]}')}"
-    if unread := [one.label for one in columns if not one.key and not one.chosen and one.samples]:
-        wanted = ", ".join(asked.missing or [*names.values(), "or nothing to ignore it"])
-        yield f"--column HEADING=COLUMN  HEADING: {', '.join(unread[:MOST_LISTED])}  COLUMN: {wanted}"
+    for source_column in columns:
+        if source_column.suggestion:
+            yield f"--column {quote(f'{source_column.label}={names[source_column.suggestion]}')}"
+    if unread := [
+        source_column.label
+        for source_column in columns
+        if not source_column.key and not source_column.chosen and source_column.samples
+    ]:
+        column_names = ", ".join(questions.missing or [*names.values(), "or nothing to ignore it"])
+        yield f"--column HEADING=COLUMN  HEADING: {', '.join(unread[:MOST_LISTED])}  COLUMN: {column_names}"

@@ -52,7 +52,7 @@ def build_preview(
         (row.line, [_cell(row.cells[column.key], column.kind) for column in columns])
         for row in read.rows[:FIRST]
     ]
-    notes = [note(one) for one in read.notes]
+    notes = [note(warning) for warning in read.notes]
     return ImportPreview(
         [column.heading for column in columns],
         rows,
@@ -64,11 +64,11 @@ def build_preview(
 def format_faults(faults: Iterable[Fault], sheet: str = "") -> list[str]:
     """Return row errors as translated lines, one for all the rows that have the same error."""
     groups: dict[tuple[str, str], tuple[Fault, list[int]]] = {}
-    for one in faults:
+    for error in faults:
         # The cell's text does not distinguish errors whose message does not quote it.
-        quoted = [value for name, value in one.facts.items() if f"%({name})" in one.why]
-        groups.setdefault((one.why, repr(quoted)), (one, []))[1].append(one.line)
-    return [locate_message(_filled(one.why, one.facts), lines, sheet) for one, lines in groups.values()]
+        quoted_values = [value for name, value in error.facts.items() if f"%({name})" in error.why]
+        groups.setdefault((error.why, repr(quoted_values)), (error, []))[1].append(error.line)
+    return [locate_message(_filled(error.why, error.facts), lines, sheet) for error, lines in groups.values()]
 
 
 def locate_message(why: str, lines: Iterable[int], sheet: str = "") -> str:
@@ -116,11 +116,11 @@ class Reads:
         heading = str(field.label.text)
         try:
             field.data = self.kind.read(field.data, ColumnFormat(heading, typed=True))
-        except CellError as wrong:
-            raise ValidationError(_filled(wrong.why, {"column": heading, **wrong.facts})) from wrong
+        except CellError as error:
+            raise ValidationError(_filled(error.why, {"column": heading, **error.facts})) from error
 
 
-def _filled(why: str, facts: Mapping[str, Any]) -> str:
+def _filled(msgid: str, facts: Mapping[str, Any]) -> str:
     """Translate a message and fill its placeholders with `facts`."""
-    said = str(_(why))
-    return said % dict(facts) if facts else said
+    text = str(_(msgid))
+    return text % dict(facts) if facts else text

@@ -31,18 +31,22 @@ def remember_choices(table: Table, choices: Choices, layouts: Sequence[Layout] =
     Without `layouts`, the file's heading signatures come from the confirming form.
     """
     if layouts:
-        choices, signatures = layouts[0].choices, [one.signature for one in layouts]
+        choices, signatures = layouts[0].choices, [layout.signature for layout in layouts]
     else:
         signatures = request.form.getlist("layout") if has_request_context() else []
-    signatures = [one for one in dict.fromkeys(signatures[:MOST]) if len(one) == 64 and one.isalnum()]
-    lasting, scope = _select_lasting(table, choices), _build_scope(table, place)
+    signatures = [
+        candidate
+        for candidate in dict.fromkeys(signatures[:MOST])
+        if len(candidate) == 64 and candidate.isalnum()
+    ]
+    reusable, scope = _select_lasting(table, choices), _build_scope(table, place)
     if not signatures:
         return
-    if lasting.columns or lasting.sheets or lasting.meanings:
+    if reusable.columns or reusable.sheets or reusable.meanings:
         with begin_write() as at:
             for signature in signatures:
                 db.session.merge(
-                    ImportMapping(scope=scope, signature=signature, choices=lasting.to_json(), used_at=at)
+                    ImportMapping(scope=scope, signature=signature, choices=reusable.to_json(), used_at=at)
                 )
     elif load_choices(table, place).keys() & signatures:  # the user undid every remembered answer
         with begin_write():

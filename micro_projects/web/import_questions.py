@@ -60,7 +60,7 @@ class ColumnQuestions:
     @property
     def sheet(self) -> str:
         """The name of the first sheet that is read."""
-        return next((one.sheet for one in self.layouts if one.kind), "")
+        return next((layout.sheet for layout in self.layouts if layout.kind), "")
 
     def needs_answer(self, column: SourceColumn) -> bool:
         """Return whether submitting the form decides the column even if its selection is left alone."""
@@ -70,8 +70,8 @@ class ColumnQuestions:
 
     def preselect(self, layout: Layout, column: SourceColumn) -> str:
         """Return the key to preselect: the current one, or a suggestion that no other column shares."""
-        alone = sum(one.suggestion == column.suggestion for one in layout.columns) == 1
-        return column.key or (column.suggestion if alone else "")
+        is_unique = sum(other.suggestion == column.suggestion for other in layout.columns) == 1
+        return column.key or (column.suggestion if is_unique else "")
 
     def list_fields(self) -> Iterator[tuple[str, str]]:
         """Yield the form fields from which `read_column_choices` restores the answers."""
@@ -82,12 +82,12 @@ class ColumnQuestions:
         for key, meanings in choices.meanings.items():
             for old, new in meanings.items():
                 yield from (("value_column", key), ("value_from", old), ("value_to", new or NOTHING))
-        for one in self.layouts:
-            yield from (("layout", one.signature), ("sheet", one.sheet))
-            yield "sheet_kind", choices.sheets.get(one.sheet, "")
-            yield "sheet_proposed", "?" if one.sheet in choices.sheets else ""
-            yield "skip_rows", choices.skipped.get(one.sheet, "")
-            yield "heading_row", choices.heading_rows.get(one.sheet, "")
+        for layout in self.layouts:
+            yield from (("layout", layout.signature), ("sheet", layout.sheet))
+            yield "sheet_kind", choices.sheets.get(layout.sheet, "")
+            yield "sheet_proposed", "?" if layout.sheet in choices.sheets else ""
+            yield "skip_rows", choices.skipped.get(layout.sheet, "")
+            yield "heading_row", choices.heading_rows.get(layout.sheet, "")
 
 
 class HasUnread(Protocol):
@@ -106,25 +106,27 @@ def build_column_questions(
         unread, layouts = found.facts.get("headings", ()), found.facts.get("layouts", ())
     else:
         unread, layouts = found.unread, getattr(found, "layouts", ())
-    wrong: Sequence[Fault] = getattr(found, "faults", ()) if faults is None else faults
+    row_faults: Sequence[Fault] = getattr(found, "faults", ()) if faults is None else faults
     if not (layouts or unread or faults):
         return None
     choices = layouts[0].choices if layouts else Choices.of(said)
-    mapped = {column.key for layout in layouts for column in layout.columns}
-    missing = [table.by_key[key] for key in table.needed if mapped and key not in mapped]
+    mapped_keys = {column.key for layout in layouts for column in layout.columns}
+    missing = [table.by_key[key] for key in table.needed if mapped_keys and key not in mapped_keys]
     # One answer can stand in for a missing column, unless it tells people or amounts apart.
     constants = [
-        Fault(0, "", key=one.key, options=tuple(one.kind.words.values()))
-        for one in missing
-        if one.kind.merges and one.kind not in (kinds.NAME, kinds.HOUSEHOLD) and one is not table.columns[0]
+        Fault(0, "", key=required_column.key, options=tuple(required_column.kind.words.values()))
+        for required_column in missing
+        if required_column.kind.merges
+        and required_column.kind not in (kinds.NAME, kinds.HOUSEHOLD)
+        and required_column is not table.columns[0]
     ]
     return ColumnQuestions(
         list(dict.fromkeys((*choices, *unread))),
         [(column.key, column.heading) for column in table.columns],
         choices,
         _qualify_labels(layouts),
-        _ask_about_values(table, choices, [*constants, *wrong]),
-        blocked=bool(wrong) or isinstance(found, Refused),
+        _ask_about_values(table, choices, [*constants, *row_faults]),
+        blocked=bool(row_faults) or isinstance(found, Refused),
         unmapped=isinstance(found, Refused),
         strict=table.strict,
         missing=[column.heading for column in missing],
@@ -135,14 +137,20 @@ def _qualify_labels(layouts: Sequence[Layout]) -> list[Layout]:
     """Prefix the sheet's name to the column labels that could mean a column of another sheet."""
     counts = Counter(normalize_heading(column.label) for layout in layouts for column in layout.columns)
 
-    def qualify(sheet: str, column: SourceColumn) -> SourceColumn:
+    def qualify_label(sheet: str, column: SourceColumn) -> SourceColumn:
         """Return the column with a label that is unique in the file."""
-        shared = len(layouts) > 1 and (
+        is_ambiguous = len(layouts) > 1 and (
             counts[normalize_heading(column.label)] > 1 or column.label.startswith("@")
         )
-        return replace(column, label=f"{sheet}!{column.label}") if shared else column
+        return replace(column, label=f"{sheet}!{column.label}") if is_ambiguous else column
 
-    return [replace(one, columns=[qualify(one.sheet, column) for column in one.columns]) for one in layouts]
+    return [
+        replace(
+            sheet_layout,
+            columns=[qualify_label(sheet_layout.sheet, column) for column in sheet_layout.columns],
+        )
+        for sheet_layout in layouts
+    ]
 
 
 def _ask_about_values(table: Table, choices: Choices, faults: Sequence[Fault]) -> list[ValueQuestion]:
@@ -152,15 +160,15 @@ def _ask_about_values(table: Table, choices: Choices, faults: Sequence[Fault]) -
         for column in table.columns
         for old, new in choices.meanings.get(column.key, {}).items()
     ]
-    covered = {(one.key, text) for one in answered for text in (one.value, one.answer)}
-    counts = Counter((one.key, one.value) for one in faults)
-    asked: list[ValueQuestion] = []
-    for one in faults:
-        column = table.by_key.get(one.key)
-        if column is None or (one.key, one.value) in covered or len(asked) == MOST_ASKED:
+    covered = {(question.key, text) for question in answered for text in (question.value, question.answer)}
+    counts = Counter((fault.key, fault.value) for fault in faults)
+    questions: list[ValueQuestion] = []
+    for fault in faults:
+        column = table.by_key.get(fault.key)
+        if column is None or (fault.key, fault.value) in covered or len(questions) == MOST_ASKED:
             continue
-        covered.add((one.key, one.value))
+        covered.add((fault.key, fault.value))
         # Different numbers that a spreadsheet rounded to the same text have no common answer.
-        if counts[one.key, one.value] == 1 or one.why not in (kinds.LOST, kinds.CUT):
-            asked.append(ValueQuestion(one.key, column.heading, one.value, one.options))
-    return [*asked, *answered]
+        if counts[fault.key, fault.value] == 1 or fault.why not in (kinds.LOST, kinds.CUT):
+            questions.append(ValueQuestion(fault.key, column.heading, fault.value, fault.options))
+    return [*questions, *answered]

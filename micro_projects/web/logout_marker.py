@@ -20,8 +20,8 @@ def leave_for(address: str) -> Response:
     """Sign out, clear the session, increment the sign-out counter and redirect to `address`."""
     logout_user()
     session.clear()
-    answer = redirect(address, 303)
-    answer.set_cookie(
+    response = redirect(address, 303)
+    response.set_cookie(
         _COOKIE,
         str(_times() + 1),
         max_age=timedelta(days=365),
@@ -29,7 +29,7 @@ def leave_for(address: str) -> Response:
         secure=bool(current_app.config["SESSION_COOKIE_SECURE"]),
         samesite="Lax",
     )
-    return answer
+    return response
 
 
 def last_leaving() -> str:
@@ -39,5 +39,5 @@ def last_leaving() -> str:
 
 def _times() -> int:
     """Return the sign-out counter from the cookie; 0 if it is absent or invalid."""
-    said = request.cookies.get(_COOKIE, "")
-    return int(said) if re.fullmatch("[0-9]{1,9}", said) else 0
+    cookie = request.cookies.get(_COOKIE, "")
+    return int(cookie) if re.fullmatch("[0-9]{1,9}", cookie) else 0

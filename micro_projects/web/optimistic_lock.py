@@ -39,10 +39,10 @@ def require_unchanged(what: int | str) -> None:
 
     Call inside the write transaction.
     """
-    same = is_unchanged(what)
-    if not same:
+    unchanged = is_unchanged(what)
+    if not unchanged:
         g.told_of_change = True
-    require(same, CHANGED)
+    require(unchanged, CHANGED)
 
 
 def hash_version(what: int | str) -> str:
@@ -60,8 +60,8 @@ def init(app: Flask) -> None:
 
         A form redisplayed for an unrelated error keeps the hash it submitted.
         """
-        shown: str = g.get("shown", "")
-        if not shown or SHOWN not in request.form or "told_of_change" in g:
-            return shown
-        sent = unquote(urlsplit(action).path) in ("", request.script_root + request.path)
-        return request.form[SHOWN] if sent else shown
+        version_hash: str = g.get("shown", "")
+        if not version_hash or SHOWN not in request.form or "told_of_change" in g:
+            return version_hash
+        is_submitted_form = unquote(urlsplit(action).path) in ("", request.script_root + request.path)
+        return request.form[SHOWN] if is_submitted_form else version_hash

@@ -36,5 +36,5 @@ def after(name: str = "after") -> str:
 
 def after_id(name: str = "after") -> int:
     """Return the pagination cursor as an integer id; 0 if it is absent or invalid."""
-    typed = after(name)
-    return parse_integer(typed) or 0
+    cursor = after(name)
+    return parse_integer(cursor) or 0

@@ -76,7 +76,7 @@ def show_text(words: str) -> None:
 
 def digest_of(would: tuple[WouldPublish, ...]) -> str:
     """Return the SHA-256 hex digest of the disclosures, which the confirmation must submit."""
-    return hashlib.sha256(canonical.dump([one.told() for one in would])).hexdigest()
+    return hashlib.sha256(canonical.dump([disclosure.told() for disclosure in would])).hexdigest()
 
 
 @contextmanager
@@ -90,23 +90,23 @@ def publish(read: Sequence[str] | None = None, *, always: bool = False) -> Itera
     if BACK in request.form:
         raise GoBack(NOT_YET)
     with begin_write(once=PAGE) as at:
-        with guard_disclosures() as would:
+        with guard_disclosures() as disclosures:
             yield at
-        digest = digest_of(tuple(would))
-        if (would or always) and not (
-            request.form.get(SEEN) == digest if read is None else _were_read(would, read)
+        digest = digest_of(tuple(disclosures))
+        if (disclosures or always) and not (
+            request.form.get(SEEN) == digest if read is None else _were_read(disclosures, read)
         ):
-            raise Unseen(tuple(would), digest, SEEN in request.form)
+            raise Unseen(tuple(disclosures), digest, SEEN in request.form)
 
 
 @contextmanager
 def guard_disclosures() -> Iterator[list[WouldPublish]]:
     """Collect the block's disclosures, and refuse any with a submitted phone or ID number. Use inside a transaction."""
-    would: list[WouldPublish] = []
-    token = _collected.set(would)
+    disclosures: list[WouldPublish] = []
+    token = _collected.set(disclosures)
     try:
-        yield would
-        _without_numbers(would)
+        yield disclosures
+        _without_numbers(disclosures)
     finally:
         _collected.reset(token)
 
@@ -123,18 +123,18 @@ def _list_submitted_texts() -> Iterator[str]:
             yield str(value)
 
 
-def _without_numbers(would: Sequence[WouldPublish]) -> None:
+def _without_numbers(disclosures: Sequence[WouldPublish]) -> None:
     """Raise `Refused` if a phone or national ID number from the request would be published."""
-    typed = [one for said in _list_submitted_texts() for one in pii.numbers(said)]
-    if typed:
-        public = pii.bare(canonical.dump([one.told() for one in would]).decode())
-        pii.require_no_personal_numbers(*(number for number in typed if number in public))
+    submitted_numbers = [match for submitted in _list_submitted_texts() for match in pii.numbers(submitted)]
+    if submitted_numbers:
+        public_text = pii.bare(canonical.dump([disclosure.told() for disclosure in disclosures]).decode())
+        pii.require_no_personal_numbers(*(number for number in submitted_numbers if number in public_text))
 
 
-def _were_read(would: Sequence[WouldPublish], read: Sequence[str]) -> bool:
+def _were_read(disclosures: Sequence[WouldPublish], texts_read: Sequence[str]) -> bool:
     """Return whether the disclosures' summaries equal the texts that the user saw offline."""
-    return [text.clean_paragraphs(one.sentence.chinese()) for one in would] == [
-        text.clean_paragraphs(line) for line in read
+    return [text.clean_paragraphs(disclosure.sentence.chinese()) for disclosure in disclosures] == [
+        text.clean_paragraphs(line) for line in texts_read
     ]
 
 
@@ -148,22 +148,22 @@ def keep_file(field: str, known: Mapping[str, Any]) -> None:
 
 def carried(field: str) -> tuple[str, str] | None:
     """Return the (name, value) of the hidden field that carries the field's stored upload, or None."""
-    known: dict[str, str] = g.get("preview_files", {})
-    return (field + KEPT, known[field + KEPT]) if field + KEPT in known else None
+    tokens: dict[str, str] = g.get("preview_files", {})
+    return (field + KEPT, tokens[field + KEPT]) if field + KEPT in tokens else None
 
 
 def kept_file(field: str) -> dict[str, Any] | None:
     """Return the details of the upload carried for `field`; None if the token is absent, expired, or for another
     user or URL.
     """
-    signed = request.form.get(field + KEPT)
-    if not signed:
+    token = request.form.get(field + KEPT)
+    if not token:
         return None
     try:
-        who, where, known = _signer().loads(signed, max_age=KEPT_SECONDS)
+        person_id, path, details = _signer().loads(token, max_age=KEPT_SECONDS)
     except (BadSignature, ValueError):
         return None
-    return dict(known) if (who, where) == (_who(), request.path) else None
+    return dict(details) if (person_id, path) == (_who(), request.path) else None
 
 
 def _signer() -> URLSafeTimedSerializer:
@@ -197,7 +197,17 @@ def init(app: Flask) -> None:
 
 def list_hidden_fields(error: Unseen) -> list[tuple[str, str]]:
     """Return the preview page's hidden fields: the submitted data, upload tokens, originating URL and digest."""
-    typed = [(k, v) for k, v in request.form.items(multi=True) if k not in _OURS and not k.endswith(KEPT)]
-    came = request.form.get(FROM) or referring_path() or request.path
-    first = [(FIRST, g.sent)] if "sent" in g else []
-    return [*typed, *g.get("preview_files", {}).items(), *first, (FROM, came), (SEEN, error.digest)]
+    fields = [
+        (name, value)
+        for name, value in request.form.items(multi=True)
+        if name not in _OURS and not name.endswith(KEPT)
+    ]
+    origin = request.form.get(FROM) or referring_path() or request.path
+    first_submission = [(FIRST, g.sent)] if "sent" in g else []
+    return [
+        *fields,
+        *g.get("preview_files", {}).items(),
+        *first_submission,
+        (FROM, origin),
+        (SEEN, error.digest),
+    ]

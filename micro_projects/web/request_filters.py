@@ -33,7 +33,7 @@ def _remove_nul() -> None:
         request.form = _strip_nul(request.form)
 
 
-def _strip_nul(sent: MultiDict[str, str]) -> ImmutableMultiDict[str, str]:
+def _strip_nul(values: MultiDict[str, str]) -> ImmutableMultiDict[str, str]:
     """Return a copy of the request values with NUL characters removed from names and values."""
-    pairs = sent.items(multi=True)
+    pairs = values.items(multi=True)
     return ImmutableMultiDict([(name.replace("\0", ""), value.replace("\0", "")) for name, value in pairs])

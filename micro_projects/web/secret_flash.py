@@ -25,22 +25,24 @@ def store_secret(at: str, value: Any, now: datetime) -> str:
     """Encrypt `value` into the session for the page at path `at`; return a URL that shows this secret but no later
     one.
     """
-    said = json.dumps([at, now.timestamp(), value], ensure_ascii=False).encode()
-    session[_KEY] = _box().encrypt(said, encoder=URLSafeBase64Encoder).decode()
+    plaintext = json.dumps([at, now.timestamp(), value], ensure_ascii=False).encode()
+    session[_KEY] = _box().encrypt(plaintext, encoder=URLSafeBase64Encoder).decode()
     return f"{at}?{_WHICH}={session[_KEY][:8]}"  # the ciphertext starts with its nonce
 
 
 def read_secret(at: str, now: datetime, life: timedelta | None = LIFE) -> Any:
     """Return the session's secret if it was stored for the path `at` within `life` (None: no limit), else None."""
-    box = str(session.get(_KEY, ""))
-    if not box.startswith(request.args.get(_WHICH, "")):
+    ciphertext = str(session.get(_KEY, ""))
+    if not ciphertext.startswith(request.args.get(_WHICH, "")):
         return None
     try:
-        said = _box().decrypt(box.encode(), encoder=URLSafeBase64Encoder)
+        plaintext = _box().decrypt(ciphertext.encode(), encoder=URLSafeBase64Encoder)
     except (CryptoError, ValueError):
         return None
-    where, since, value = json.loads(said)
-    return value if where == at and (life is None or now.timestamp() - since < life.total_seconds()) else None
+    path, stored_at, value = json.loads(plaintext)
+    return (
+        value if path == at and (life is None or now.timestamp() - stored_at < life.total_seconds()) else None
+    )
 
 
 def by_browser() -> bool:

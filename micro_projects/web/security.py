@@ -49,24 +49,24 @@ def init(app: Flask, base_url: str) -> None:
         if host_of(request.host) not in {base.hostname, "127.0.0.1", "localhost"}:
             raise BadRequest
 
-    always = {
+    fixed_headers = {
         "X-Content-Type-Options": "nosniff",
         "Referrer-Policy": "same-origin",
         "Permissions-Policy": "camera=(), microphone=(), geolocation=()",
         "Cross-Origin-Opener-Policy": "same-origin",
     }
     if base.scheme == "https":
-        always["Strict-Transport-Security"] = "max-age=31536000; includeSubDomains"
+        fixed_headers["Strict-Transport-Security"] = "max-age=31536000; includeSubDomains"
 
     @app.after_request
     def headers(response: Response) -> Response:
         """Add the security and Cache-Control headers that the response does not already set."""
-        ours = {"Content-Security-Policy": build_policy(), **always}
+        defaults = {"Content-Security-Policy": build_policy(), **fixed_headers}
         if request.endpoint != "static":
-            ours["Cache-Control"] = "no-store" if request.method != "GET" else "private, no-cache"
-        given = set(response.headers.keys(lower=True))
-        for name, value in ours.items():
-            if name.lower() not in given:
+            defaults["Cache-Control"] = "no-store" if request.method != "GET" else "private, no-cache"
+        present = set(response.headers.keys(lower=True))
+        for name, value in defaults.items():
+            if name.lower() not in present:
                 response.headers.add(name, value)
         return response
 
@@ -76,9 +76,11 @@ def referring_path() -> str:
 
     BASE_URL is matched too, because a reverse proxy may forward the host without its port.
     """
-    said = request.referrer or ""
-    ours = (f"{current_app.extensions['settings'].base_url}/", request.host_url)
-    return next(("/" + said.removeprefix(one) for one in ours if said.startswith(one)), "")
+    referrer = request.referrer or ""
+    site_prefixes = (f"{current_app.extensions['settings'].base_url}/", request.host_url)
+    return next(
+        ("/" + referrer.removeprefix(prefix) for prefix in site_prefixes if referrer.startswith(prefix)), ""
+    )
 
 
 def pressed_here() -> bool:

@@ -31,10 +31,10 @@ def find_sole_community() -> SoleCommunity | None:
 
 def load() -> None:
     """Fill the cache if setup is done. Runs before requests, write transactions and `doctor`."""
-    if KEY not in current_app.extensions and (found := find_sole_community()) is not None:
-        current_app.extensions[KEY] = found
-        if found.code:
-            _seen.add(found)
+    if KEY not in current_app.extensions and (community := find_sole_community()) is not None:
+        current_app.extensions[KEY] = community
+        if community.code:
+            _seen.add(community)
 
 
 def forget() -> None:

@@ -15,38 +15,40 @@ from micro_projects.web.i18n.locale import Counted, adapt_chinese, catalogue, la
 
 
 @pass_eval_context
-def _gettext(evaluated: EvalContext, message: str, /, **values: Any) -> str:
+def _gettext(eval_context: EvalContext, message: str, /, **values: Any) -> str:
     """Translate a template message, escaping it and filling its placeholders."""
-    found = message and (adapt_chinese(message) if language() == "zh" else catalogue().gettext(message))
-    return _filled(evaluated, found, values)
+    translated = message and (adapt_chinese(message) if language() == "zh" else catalogue().gettext(message))
+    return _filled(eval_context, translated, values)
 
 
 @pass_eval_context
-def _ngettext(evaluated: EvalContext, one: str, many: str, num: int, /, **values: Any) -> str:
+def _ngettext(eval_context: EvalContext, singular: str, plural: str, num: int, /, **values: Any) -> str:
     """Translate a template message with plural forms, escaping it and filling its placeholders."""
-    found = catalogue().ngettext(one, many, num)
-    return _filled(evaluated, found, {"num": num, **values})
+    translated = catalogue().ngettext(singular, plural, num)
+    return _filled(eval_context, translated, {"num": num, **values})
 
 
 @pass_eval_context
-def _pgettext(evaluated: EvalContext, context: str, message: str, /, **values: Any) -> str:
+def _pgettext(eval_context: EvalContext, context: str, message: str, /, **values: Any) -> str:
     """Translate a template message within a context, escaping it and filling its placeholders."""
-    return _filled(evaluated, str(catalogue().pgettext(context, message)), values)
+    return _filled(eval_context, str(catalogue().pgettext(context, message)), values)
 
 
 @pass_eval_context
-def _npgettext(evaluated: EvalContext, context: str, one: str, many: str, num: int, /, **values: Any) -> str:
+def _npgettext(
+    eval_context: EvalContext, context: str, singular: str, plural: str, num: int, /, **values: Any
+) -> str:
     """Translate a template message with a context and plural forms, escaping and filling it."""
-    found = str(catalogue().npgettext(context, one, many, num))
-    return _filled(evaluated, found, {"num": num, **values})
+    translated = str(catalogue().npgettext(context, singular, plural, num))
+    return _filled(eval_context, translated, {"num": num, **values})
 
 
-def _filled(evaluated: EvalContext, found: str, values: dict[str, Any]) -> str:
+def _filled(eval_context: EvalContext, translated: str, values: dict[str, Any]) -> str:
     """Resolve a translated message's inline plurals, escape it and fill its placeholders."""
-    if type(found) is Counted:
-        found = found.agreeing(values)
-    text = _safe(found) if evaluated.autoescape else found
-    if "%" not in found:
+    if type(translated) is Counted:
+        translated = translated.agreeing(values)
+    text = _safe(translated) if eval_context.autoescape else translated
+    if "%" not in translated:
         return text
     return text % values if values else text.replace("%%", "%")
 
@@ -57,13 +59,13 @@ def _safe(message: str) -> Markup:
     return Markup(str(escape(message)).replace("&#39;", "'"))  # nosec B704 - attributes stand in double quotes
 
 
-def sent_to(endpoint: str, **where: object) -> Mapping[str, str]:
+def sent_to(endpoint: str, **view_args: object) -> Mapping[str, str]:
     """Return the submitted form data if this request is for `endpoint` with the view arguments `where`, else {}.
 
     Templates use it to refill hand-written fields.
     """
-    ours = request.endpoint == endpoint and where.items() <= (request.view_args or {}).items()
-    return request.form if ours else {}
+    is_target = request.endpoint == endpoint and view_args.items() <= (request.view_args or {}).items()
+    return request.form if is_target else {}
 
 
 def limit_text(most: int) -> Markup:

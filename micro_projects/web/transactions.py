@@ -63,17 +63,17 @@ def begin_form_write() -> AbstractContextManager[datetime]:
 @contextmanager
 def begin_attempt() -> Iterator[datetime]:
     """Open a write transaction to record a rate-limit attempt, without marking the form itself as saved."""
-    first = has_request_context() and ACTED not in request.environ
+    is_first_write = has_request_context() and ACTED not in request.environ
     with begin_write() as at:
         yield at
-    if first:
+    if is_first_write:
         del request.environ[ACTED]
 
 
 def measure_clock_jump(app: Flask) -> timedelta | None:
     """Return the size of an unconfirmed system clock jump, which blocks writes; None if the clock is trusted."""
-    steady: Steady | None = app.extensions.get("steady")
-    return steady.leapt(read_unmoved_time(app.extensions["clock"])) if steady else None
+    clock_monitor: Steady | None = app.extensions.get("steady")
+    return clock_monitor.leapt(read_unmoved_time(app.extensions["clock"])) if clock_monitor else None
 
 
 def may_be_written(error: BaseException) -> bool:

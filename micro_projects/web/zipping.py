@@ -26,24 +26,24 @@ class _Outlet(io.RawIOBase):
 
     def write(self, data: object) -> int:
         """Buffer bytes of the ZIP being streamed, and return their count."""
-        written = bytes(data)  # type: ignore[call-overload]  # any buffer
-        self._pending.append(written)
-        return len(written)
+        chunk = bytes(data)  # type: ignore[call-overload]  # any buffer
+        self._pending.append(chunk)
+        return len(chunk)
 
     def emptied(self) -> bytes:
         """Return and clear the buffered bytes."""
-        written, self._pending = b"".join(self._pending), []
-        return written
+        chunk, self._pending = b"".join(self._pending), []
+        return chunk
 
 
 def zipped(files: Iterable[tuple[str, bytes]]) -> Iterator[bytes]:
     """Stream an uncompressed ZIP of (path, content) pairs in the given order, one chunk per file."""
-    outlet = _Outlet()
-    with zipfile.ZipFile(outlet, "w", zipfile.ZIP_STORED, allowZip64=True) as archive:
+    buffer = _Outlet()
+    with zipfile.ZipFile(buffer, "w", zipfile.ZIP_STORED, allowZip64=True) as archive:
         for path, body in files:
             archive.writestr(_member(path), body)
-            yield outlet.emptied()
-    yield outlet.emptied()
+            yield buffer.emptied()
+    yield buffer.emptied()
 
 
 def _member(path: str) -> zipfile.ZipInfo:

@@ -221,8 +221,8 @@ def test_a_sheet_that_fits_is_green_and_can_be_read(page: Page, world: World) ->
     assert states.pop("witnessed") == "open"
     assert set(states.values()) == {"good"}
     assert len(states) == 9
-    said = page.inner_text("main")
-    assert "是同一份，没有被改过" in said
+    text = page.inner_text("main")
+    assert "是同一份，没有被改过" in text
     assert f"第{world.picked}句话" in page.inner_text(".check-text")
     page.locator("[data-step=signed] summary").click()
     assert "浏览器自带" in page.inner_text("[data-step=signed]")
@@ -236,12 +236,12 @@ def test_a_sheet_that_fits_is_green_and_can_be_read(page: Page, world: World) ->
     page.context.add_cookies([{"name": "lang", "value": "en", "url": page.url.split("/v/")[0]}])
     verdict, _ = checked(page, f"/v/QH/{world.picked}")
     assert verdict == "noPaper"
-    words = page.evaluate(
+    english_text = page.evaluate(
         """() => { const main = document.querySelector("main").cloneNode(true);
         main.querySelectorAll("[lang=zh-CN], dd").forEach((one) => one.remove()); return main.textContent }"""
     )
-    assert "Without the QR code" in words
-    assert not [letter for letter in words if "\u3400" <= letter <= "\u9fff" or letter in "，。：；"]
+    assert "Without the QR code" in english_text
+    assert not [letter for letter in english_text if "\u3400" <= letter <= "\u9fff" or letter in "，。：；"]
     page.emulate_media(color_scheme="light")
     assert axe.wrong(page) == []
 
@@ -337,10 +337,10 @@ def test_what_cannot_be_checked_is_grey_never_green(page: Page, world: World) ->
     assert (verdict, wrong(states)) == ("same", set())
     assert states["parts"] == "open"
     page.locator("[data-step=parts] summary").click()
-    said = page.inner_text("[data-step=parts]")
-    assert "依规定遮盖" in said
-    assert f"公开日志QH第{world.now - 1}条" in said
-    assert "含个人信息 · 个人信息保护法第四十七条" in said
+    text = page.inner_text("[data-step=parts]")
+    assert "依规定遮盖" in text
+    assert f"公开日志QH第{world.now - 1}条" in text
+    assert "含个人信息 · 个人信息保护法第四十七条" in text
 
     verdict, states = checked(page, f"/v/QH/{world.now + 5}")
     assert (verdict, wrong(states)) == ("undecided", set())
@@ -400,8 +400,8 @@ def test_a_saved_bundle_shows_that_the_papers_key_handed_over(world: World, save
     world.now = int(world.get("/log/QH/checkpoint").split(b"\n")[1])
     world.bundle(saved.packed)
     assert saved.given(saved.packed, saved.paper)[0] == "undecided"
-    whole = added(saved, {"logs/QH/handovers.json": world.get("/log/QH/handovers").decode()})
-    assert saved.given(whole, saved.paper)[0] == "same"
+    bundle = added(saved, {"logs/QH/handovers.json": world.get("/log/QH/handovers").decode()})
+    assert saved.given(bundle, saved.paper)[0] == "same"
 
 
 def test_a_log_that_was_succeeded_says_by_which_and_still_holds(page: Page, world: World) -> None:
@@ -619,12 +619,12 @@ def test_a_saved_bundle_with_a_disclosure_emptied_is_red(world: World, saved: Sa
 def test_a_saved_bundle_whose_page_or_ledger_says_otherwise_is_red(world: World, saved: Saved) -> None:
     """What people read there of this entry is held against the signed original, whatever the manifest says."""
     way = f"logs/QH/disclosures/{world.picked}.json"
-    said = json.loads(world.get(f"/disclosures/QH/{world.picked}.json"))["parts"]["text"]["text"]
-    page = f'<ol><li><a href="{way}">{world.picked}</a><p>{said}</p></li></ol>'
+    original = json.loads(world.get(f"/disclosures/QH/{world.picked}.json"))["parts"]["text"]["text"]
+    page = f'<ol><li><a href="{way}">{world.picked}</a><p>{original}</p></li></ol>'
     head = "number,from_account,to_account,amount_cny,disclosure\r\n"
     ways = {
         "as it is": (page, head, "same"),
-        "another sentence": (page.replace(said, f"不是{said[:2]}"), head, "different"),
+        "another sentence": (page.replace(original, f"不是{original[:2]}"), head, "different"),
         "an amount beside it": (page.replace("</p>", "</p>¥96,031.00"), head, "different"),
         "left out": ("<ol></ol>", head, "different"),
         "a posting": (page, f"{head}1,contracted,paid,96031.00,QH-{world.picked}\r\n", "different"),
@@ -757,13 +757,13 @@ def test_a_witness_of_the_servers_does_not_pass_for_one_named_with_the_same_id(
     """An id has four bytes: names can be tried until it fits."""
     seed = bytes(32)
     named = cosignature.Verifier("witness.example/1644", note.public_of(bytes(31) + b"\x01"))
-    told = cosignature.Verifier("server.example/8655", note.public_of(seed))
-    assert named.key_hash == told.key_hash
+    server_witness = cosignature.Verifier("server.example/8655", note.public_of(seed))
+    assert named.key_hash == server_witness.key_hash
     signed = world.get("/log/QH/checkpoint").decode()
-    line = cosignature.sign(note.split(signed)[0], told.name, seed, 1_800_000_000)
+    line = cosignature.sign(note.split(signed)[0], server_witness.name, seed, 1_800_000_000)
     answers: Answers = {
         "/log/QH/checkpoint": lambda _: (signed + line).encode(),
-        "/log/QH/witnesses": lambda _: told.line.encode(),
+        "/log/QH/witnesses": lambda _: server_witness.line.encode(),
     }
     tamper(page, answers)
     page.goto(elsewhere)
@@ -839,7 +839,7 @@ def test_the_script_agrees_with_the_program_about_trees(page: Page, live_server:
     row = [read_many(8, n) for n in range(2)]
     rows = {"0/0": many[:256], "0/1": many[256:512], "0/2": many[512:], "1/0": row}
     page.goto("/v/QH/0")
-    told = page.evaluate(
+    result = page.evaluate(
         TREES,
         {
             "included": included,
@@ -848,8 +848,8 @@ def test_the_script_agrees_with_the_program_about_trees(page: Page, live_server:
             "sizes": [1, 2, 255, 256, 257, 512, 600],
         },
     )
-    assert told["bad"] == []
-    assert told["roots"] == [merkle.root(n, read_many).hex() for n in (1, 2, 255, 256, 257, 512, 600)]
+    assert result["bad"] == []
+    assert result["roots"] == [merkle.root(n, read_many).hex() for n in (1, 2, 255, 256, 257, 512, 600)]
 
 
 def test_the_script_takes_canonical_entries_only(page: Page, live_server: str) -> None:

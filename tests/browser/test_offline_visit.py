@@ -60,26 +60,26 @@ class Line:
 def works(app: Flask, clock: ManualClock) -> Iterator[Watched]:
     """A project with its supervisors, its first milestone shown."""
     with app.app_context():
-        made = Watched(app, clock, again())
-        made.begin()
-        made.drawn().registered().procuring().quoted().awarded().contracted().executing().delivered(1)
-        yield made
+        scenario = Watched(app, clock, again())
+        scenario.begin()
+        scenario.drawn().registered().procuring().quoted().awarded().contracted().executing().delivered(1)
+        yield scenario
 
 
 @pytest.fixture
 def line(app: Flask, page: Page) -> Line:
     """It can be cut between the two, and so that only answers are lost."""
-    made, served = Line(page.context), app.wsgi_app
+    connection, served = Line(page.context), app.wsgi_app
 
-    def through(environ: Any, start: Any) -> Any:
-        answer = served(environ, start) if made.up else None
-        if answer is None or (not made.answers and environ["REQUEST_METHOD"] == "POST"):
+    def unreliable_app(environ: Any, start: Any) -> Any:
+        answer = served(environ, start) if connection.up else None
+        if answer is None or (not connection.answers and environ["REQUEST_METHOD"] == "POST"):
             environ["werkzeug.socket"].shutdown(SHUT_RDWR)
             raise ConnectionResetError
         return answer
 
-    app.wsgi_app = through  # type: ignore[method-assign]
-    return made
+    app.wsgi_app = unreliable_app  # type: ignore[method-assign]
+    return connection
 
 
 @pytest.fixture
@@ -95,9 +95,9 @@ def phone(works: Watched, page: Page, line: Line) -> Page:
     return page
 
 
-def photo(page: Page, name: str, alt: str, said: str) -> None:
+def photo(page: Page, name: str, alt: str, description: str) -> None:
     page.set_input_files(f"[name={name}]", {"name": "a.jpg", "mimeType": "image/jpeg", "buffer": picture()})
-    page.fill(f"[name={alt}]", said)
+    page.fill(f"[name={alt}]", description)
     page.wait_for_function(f"() => document.querySelector('[name={name}]').hidden")
 
 
@@ -113,13 +113,13 @@ def send(page: Page) -> None:
     page.get_by_role("button", name="发送并公开").click()
 
 
-def said(page: Page, words: str) -> None:
-    page.wait_for_selector(f"[data-waiting] :text('{words}')")
+def said(page: Page, text: str) -> None:
+    page.wait_for_selector(f"[data-waiting] :text('{text}')")
 
 
 def kept(works: Watched) -> list[tuple[str, int, int]]:
     db.session.rollback()
-    return [(one.inspection.text, one.wrong, one.photos) for one in queries.visits(works.project.id)]
+    return [(visit.inspection.text, visit.wrong, visit.photos) for visit in queries.visits(works.project.id)]
 
 
 def test_a_visit_without_a_connection_arrives_once(works: Watched, phone: Page, line: Line) -> None:
@@ -185,8 +185,8 @@ def test_what_comes_too_late_stays_on_the_phone_and_becomes_a_visit(
     send(phone)
     said(phone, "等有网络时自动发出")
     with begin_write() as now:
-        other, one = works.as_(works.seated()[1]), projects.milestone(works.project.id, 1)
-        milestone_actions.inspect(other, works.project, one, True, "", now)
+        other, milestone = works.as_(works.seated()[1]), projects.milestone(works.project.id, 1)
+        milestone_actions.inspect(other, works.project, milestone, True, "", now)
     line.restore()
     said(phone, "提交失败")
     phone.get_by_role("button", name="改记成一次现场查看").click()

@@ -146,13 +146,13 @@ SHAPES = """() => [...new Set([...document.querySelectorAll("body *")].map((one)
 @pytest.fixture(scope="module")
 def templates() -> Iterator[dict[str, str]]:
     """Path → the template its page was made from: the application is served by this process."""
-    made: dict[str, str] = {}
+    by_path: dict[str, str] = {}
 
     def note(_app: object, template: Any, context: dict[str, Any], **_more: object) -> None:
-        made[context["request"].path] = template.name
+        by_path[context["request"].path] = template.name
 
     with template_rendered.connected_to(note):
-        yield made
+        yield by_path
 
 
 class Asked:
@@ -187,7 +187,7 @@ def _page(person: Person, station: str, login: str) -> Page:
 def test_pages_are_accessible_and_fit(
     person: Person, station: str, templates: dict[str, str], asked: Asked
 ) -> None:
-    found: list[str] = []
+    problems: list[str] = []
     for login, path in PAGES[station]:
         page, what = _page(person, station, login), f"{login} {path}"
         page.set_viewport_size({"width": 390, "height": 900})
@@ -195,22 +195,22 @@ def test_pages_are_accessible_and_fit(
         assert answer is not None
         expected = REFUSED.get((login, path), 200)
         if answer.status != expected:
-            found.append(f"{what}: {answer.status} instead of {expected}")
+            problems.append(f"{what}: {answer.status} instead of {expected}")
         for width in (390, 1280):
             page.set_viewport_size({"width": width, "height": 900})
-            found += [f"{what}: {one}" for one in axe.too_wide(page)]
+            problems += [f"{what}: {problem}" for problem in axe.too_wide(page)]
             if asked.new(page, templates.get(urlsplit(page.url).path, "")):
-                found += [f"{what} {width}: {one}" for one in axe.violations(page)]
-        said = page.evaluate(READ)
-        found += [f"{what} shows a word of the inside: {m[0]}" for m in CODE_WORD.finditer(said)]
-        headers = Headers([(one["name"], one["value"]) for one in answer.headers_array()])
-        found += [f"{what}: {fault}" for fault in faults(answer.text(), headers)]
-    assert not found, "\n".join(found)
+                problems += [f"{what} {width}: {problem}" for problem in axe.violations(page)]
+        text = page.evaluate(READ)
+        problems += [f"{what} shows a word of the inside: {m[0]}" for m in CODE_WORD.finditer(text)]
+        headers = Headers([(header["name"], header["value"]) for header in answer.headers_array()])
+        problems += [f"{what}: {fault}" for fault in faults(answer.text(), headers)]
+    assert not problems, "\n".join(problems)
 
 
 @pytest.mark.parametrize("look", ["en", "large", "dark", "narrow"])
 def test_main_pages_in_every_look(person: Person, look: str) -> None:
-    found: list[str] = []
+    problems: list[str] = []
     for station, login, path in LOOKED_AT:
         page = _page(person, station, login)
         page.set_viewport_size({"width": 320 if look == "narrow" else 390, "height": 900})
@@ -221,19 +221,19 @@ def test_main_pages_in_every_look(person: Person, look: str) -> None:
             name, value = cookies[look]
             page.context.add_cookies([{"name": name, "value": value, "url": page.url}])
             page.reload()
-        found += [f"{look} {path}: {one}" for one in axe.too_wide(page)]
+        problems += [f"{look} {path}: {problem}" for problem in axe.too_wide(page)]
         if look != "narrow":
-            found += [f"{look} {path}: {one}" for one in axe.violations(page)]
+            problems += [f"{look} {path}: {problem}" for problem in axe.violations(page)]
         if look == "en":
-            said = page.inner_text("body").replace("中文", "")
+            text = page.inner_text("body").replace("中文", "")
             ours = page.evaluate("document.documentElement.lang") == "en"
             chinese = [
-                line for line in said.splitlines() if re.search(r"[，。；：？！]", line) and _ours(line)
+                line for line in text.splitlines() if re.search(r"[，。；：？！]", line) and _ours(line)
             ]
-            found += [f"en {path}: still Chinese: {line[:60]}" for line in chinese if ours]
+            problems += [f"en {path}: still Chinese: {line[:60]}" for line in chinese if ours]
         if look in cookies:
             page.context.clear_cookies(name=cookies[look][0])
-    assert not found, "\n".join(found)
+    assert not problems, "\n".join(problems)
 
 
 @lru_cache
@@ -247,4 +247,4 @@ def _said() -> list[str]:
 
 def _ours(line: str) -> bool:
     """Whether the program says it: what people typed stays as they typed it."""
-    return any(said in line for said in _said())
+    return any(message in line for message in _said())

@@ -63,8 +63,8 @@ def entered(app: Flask) -> list[tuple[str, str, bool]]:
         return [(row.serial, row.content or row.reason, row.undone_at is None) for row in rows]
 
 
-def said(page: Page, words: str) -> None:
-    page.wait_for_selector(f"[data-paper-entry] [role=status]:has-text('{words}')")
+def said(page: Page, text: str) -> None:
+    page.wait_for_selector(f"[data-paper-entry] [role=status]:has-text('{text}')")
 
 
 def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Page) -> None:
@@ -97,8 +97,8 @@ def test_typing_with_the_keyboard_alone(app: Flask, serials: list[str], page: Pa
     keys.type("0")
     keys.press("Enter")
     said(page, "空白票")
-    told = [(serial, kept) for serial, _content, kept in entered(app)]
-    assert told == [(serials[0], True), (serials[1], False), (serials[2], True)]
+    entries = [(serial, kept) for serial, _content, kept in entered(app)]
+    assert entries == [(serials[0], True), (serials[1], False), (serials[2], True)]
 
 
 def test_the_same_without_scripts(app: Flask, serials: list[str], plain: Page) -> None:

@@ -30,9 +30,9 @@ NOT_TWICE = "没有重复办理"
 def proposal(inside: Flask, clock: ManualClock, founded: Founded, live_server: str) -> Proposal:
     """One that is being deliberated."""
     story = Story(inside, clock, founded).begin()
-    made = story.screened()
-    story.pass_until(made, "deliberating")
-    return made
+    screened = story.screened()
+    story.pass_until(screened, "deliberating")
+    return screened
 
 
 @pytest.fixture
@@ -40,7 +40,7 @@ def plain(browser: Browser, live_server: str) -> Iterator[Callable[[str], Page]]
     """Somebody signed in whose browser runs no script: nothing but the server stops a second press."""
     contexts: list[BrowserContext] = []
 
-    def come(login: str) -> Page:
+    def open_signed_in_page(login: str) -> Page:
         context = browser.new_context(base_url=live_server, locale="zh-CN", java_script_enabled=False)
         context.set_default_timeout(60_000)
         contexts.append(context)
@@ -52,7 +52,7 @@ def plain(browser: Browser, live_server: str) -> Iterator[Callable[[str], Page]]
         page.wait_for_url(lambda url: "/sign-in" not in url)
         return page
 
-    yield come
+    yield open_signed_in_page
     for context in contexts:
         context.close()
 
@@ -62,35 +62,35 @@ def count(table: type) -> int:
     return db.session.scalar(sa.select(sa.func.count()).select_from(table)) or 0
 
 
-def reads(page: Page, words: str) -> None:
+def reads(page: Page, text: str) -> None:
     """What was said is on the page, or that it arrived."""
-    page.get_by_text(words).or_(page.get_by_text(NOT_TWICE)).first.wait_for()
+    page.get_by_text(text).or_(page.get_by_text(NOT_TWICE)).first.wait_for()
 
 
 def test_a_comment_is_there_once(proposal: Proposal, plain: Callable[[str], Page]) -> None:
     page, here = plain("resident05"), f"/proposals/{proposal.code}/discussion"
 
-    def say(at: Page, words: str) -> None:
+    def type_comment(at: Page, words: str) -> None:
         at.get_by_label("发言内容").fill(words)
 
     page.goto(here)
-    say(page, "支持，越快越好。")
+    type_comment(page, "支持，越快越好。")
     page.get_by_role("button", name="发表", exact=True).dblclick()
     reads(page, "支持，越快越好。")
     assert count(Comment) == 1
     page.goto(here)
     other = page.context.new_page()
     other.goto(here)
-    say(page, "请装扶手。")
+    type_comment(page, "请装扶手。")
     page.get_by_role("button", name="发表", exact=True).click()
     page.get_by_text("请装扶手。").first.wait_for()
     page.go_back()  # the form as it was sent
-    say(page, "请装扶手。")
+    type_comment(page, "请装扶手。")
     page.get_by_role("button", name="发表", exact=True).click()
     reads(page, "请装扶手。")
     page.reload()
     assert count(Comment) == 2
-    say(other, "晚上要有灯。")  # opened before all that, and another sentence
+    type_comment(other, "晚上要有灯。")  # opened before all that, and another sentence
     other.get_by_role("button", name="发表", exact=True).click()
     other.get_by_text("晚上要有灯。").first.wait_for()
     assert count(Comment) == 3

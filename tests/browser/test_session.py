@@ -28,10 +28,10 @@ Arrive = Callable[[str], "Page"]
 @pytest.fixture
 def council(inside: Flask, clock: ManualClock, founded: Founded, live_server: str) -> Council:
     """A session on two free topics, checking in."""
-    made = Council(inside, clock, founded)
-    made.convene("楼道堆物怎么办", "电梯")
-    made.begin()
-    return made
+    scenario = Council(inside, clock, founded)
+    scenario.convene("楼道堆物怎么办", "电梯")
+    scenario.begin()
+    return scenario
 
 
 @pytest.fixture
@@ -40,7 +40,7 @@ def arrive(browser: Browser, live_server: str) -> Iterator[Arrive]:
     contexts: list[BrowserContext] = []
     faults: list[str] = []
 
-    def come(login: str = "") -> Page:
+    def open_browser(login: str = "") -> Page:
         context = browser.new_context(
             base_url=live_server,
             locale="zh-CN",
@@ -59,7 +59,7 @@ def arrive(browser: Browser, live_server: str) -> Iterator[Arrive]:
             page.wait_for_url(lambda url: "/sign-in" not in url)
         return page
 
-    yield come
+    yield open_browser
     for context in contexts:
         context.close()
     assert not faults
@@ -76,9 +76,9 @@ def press(page: Page, name: str | re.Pattern[str]) -> None:
     page.locator("form:not([data-new])").get_by_role("button", name=name).first.click()
 
 
-def says(page: Page, words: str) -> None:
+def says(page: Page, text: str) -> None:
     """Wait until the page shows it."""
-    page.locator("main").get_by_text(words).first.wait_for()
+    page.locator("main").get_by_text(text).first.wait_for()
 
 
 def test_a_session_with_a_wall_two_phones_and_a_chair(council: Council, arrive: Arrive) -> None:

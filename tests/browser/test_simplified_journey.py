@@ -72,8 +72,8 @@ def fill(control, value):
         folded.first.click()
     kind = control.first.evaluate("element => element.type")
     if kind in ("checkbox", "radio"):
-        for one in value if isinstance(value, list) else [value]:
-            control.and_(control.page.locator(f'[value="{one}"]')).check()
+        for option in value if isinstance(value, list) else [value]:
+            control.and_(control.page.locator(f'[value="{option}"]')).check()
     elif kind == "select-one":
         control.select_option(value)
     else:

@@ -159,7 +159,7 @@ def test_each_project_is_read_aloud_once(page: Page, ballot: Callable[[str], Sto
     ballot("approval")
     page.get_by_role("button", name="朗读").click()
     heard = page.evaluate("heard")
-    assert [sum(title in one for one in heard) for title in TITLES] == [1] * len(TITLES)
+    assert [sum(title in utterance for utterance in heard) for title in TITLES] == [1] * len(TITLES)
 
 
 def test_a_detour_keeps_ticks_and_order_but_not_for_the_next_voter(

@@ -133,14 +133,14 @@ def test_two_hundred_presses_at_the_same_moment_are_recorded_as_seen(
         form.evaluate(TICK, chance.random())
         with ExitStack() as answers:
             own = {name: chance.choice(list(WORDS)) for name in phones}
-            told = [
-                answers.enter_context(one.expect_response(f"**{at}/motions/1/vote"))
-                for one in phones.values()
+            responses = [
+                answers.enter_context(member_page.expect_response(f"**{at}/motions/1/vote"))
+                for member_page in phones.values()
             ]
             for name, phone in phones.items():
                 phone.locator("form.vote-form:not([data-new])").evaluate(PRESS, own[name])
             if chance.random() < 0.5:  # late enough for the page to be another by now
-                assert [one.value.status for one in told] == [303] * 3
+                assert [response.value.status for response in responses] == [303] * 3
                 renews(chair)
             word = chance.choice(list(WORDS))
             answer = answers.enter_context(chair.expect_response(f"**{at}/motions/1/votes"))

@@ -98,8 +98,8 @@ def test_nothing_is_done_by_a_clock_that_leapt(
     answer = client.get("/readyz")
     assert answer.status_code == 503
     assert "clock" in answer.get_data(as_text=True)
-    told = client.post("/sign-in", data={"login": "resident01", "password": "wrong"})
-    assert "服务器的时钟突然变了" in told.get_data(as_text=True)
+    response = client.post("/sign-in", data={"login": "resident01", "password": "wrong"})
+    assert "服务器的时钟突然变了" in response.get_data(as_text=True)
     clock.offset -= by
     assert rounds(machine) == 2, "put right, it goes on by itself"
 
@@ -130,10 +130,10 @@ def test_the_command_says_it_and_takes_the_answer(
     (home / "clock").write_text(
         f"{at + 8 * 3600} {count} {boot}"
     )  # it was eight hours later at the last tick
-    said = run(attach(), ["clock"])
-    assert said.exit_code == 1
-    assert "leapt by -28" in said.output
-    assert "clock --right" in said.output
+    result = run(attach(), ["clock"])
+    assert result.exit_code == 1
+    assert "leapt by -28" in result.output
+    assert "clock --right" in result.output
     assert run(attach(), ["clock", "--right"]).exit_code == 0
     assert run(attach(), ["clock"]).exit_code == 0
 

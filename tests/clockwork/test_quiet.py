@@ -25,10 +25,10 @@ def plan() -> list[tuple[int, int, int, str]]:
     """How SQLite answers the question whether anything is due: each step's number, that of its parent, its words."""
     scheduler.awake()
     asked: list[tuple[str, object]] = []
-    event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append((said[2], said[3])))
+    event.listen(db.engine, "before_cursor_execute", lambda *args: asked.append((args[2], args[3])))
     scheduler.awake()
-    question, told = max(asked, key=lambda one: len(one[0]))
-    return db.session.connection().exec_driver_sql(f"EXPLAIN QUERY PLAN {question}", told).all()
+    question, parameters = max(asked, key=lambda statement: len(statement[0]))
+    return db.session.connection().exec_driver_sql(f"EXPLAIN QUERY PLAN {question}", parameters).all()
 
 
 def test_the_clock_walks_through_no_large_table(inside: Flask) -> None:
@@ -52,8 +52,8 @@ def test_what_is_asked_for_each_row_is_asked_while_few_tables_are_open(inside: F
 
 
 def test_open_cycles_are_gone_through_before_anything_else(inside: Flask) -> None:
-    told, _question, _names = scheduler._among("sqlite")
-    of_cycles = ["cycle.state = " in str(scheduler._there(job)) for job in told]
+    ordered_jobs, _question, _names = scheduler._among("sqlite")
+    of_cycles = ["cycle.state = " in str(scheduler._there(job)) for job in ordered_jobs]
     assert of_cycles[0]
     assert of_cycles == sorted(of_cycles, reverse=True)
 
@@ -81,7 +81,7 @@ def test_where_nothing_was_due_it_is_asked_again_after_a_change_or_in_the_next_h
 
     def minutes_asked(*minutes: int) -> list[int]:
         asked.clear()
-        assert all(due_of(job, hour + timedelta(minutes=one)) == waiting for one in minutes)
+        assert all(due_of(job, hour + timedelta(minutes=minute)) == waiting for minute in minutes)
         return [(at - hour) // timedelta(minutes=1) for at in asked]
 
     assert minutes_asked(0, 30, 59, 60, 61) == [0, 60]

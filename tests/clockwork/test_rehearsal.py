@@ -37,18 +37,18 @@ def clock(home):
 @pytest.fixture
 def app(settings):
     stamp(settings.database_url)
-    made = create_app(settings)
-    yield made
-    with made.app_context():
+    application = create_app(settings)
+    yield application
+    with application.app_context():
         db.engine.dispose()
 
 
 @pytest.fixture
 def run(environment, inside):
-    def invoke(*words, typed=None, **settings):
+    def invoke(*args, typed=None, **settings):
         db.session.rollback()
         more = {f"MICRO_PROJECTS_{name}": str(value) for name, value in settings.items()}
-        return CliRunner().invoke(cli, list(map(str, words)), input=typed, env=environment | more)
+        return CliRunner().invoke(cli, list(map(str, args)), input=typed, env=environment | more)
 
     return invoke
 
@@ -67,8 +67,8 @@ def test_a_running_server_follows_and_jobs_run_on_their_day(inside, founded, clo
     inside.extensions["steady"] = Steady(home / "clock", lambda: False)
     Beat(inside, beat)()
     assert "演练" not in inside.test_client().get("/").text
-    said = run("rehearse", "--days", 30, typed="y\n")
-    assert said.exit_code == 0, said.output
+    result = run("rehearse", "--days", 30, typed="y\n")
+    assert result.exit_code == 0, result.output
     assert days_ahead(inside.extensions["clock"]) == 30
     (work,) = done_work("notice.gate")
     assert due <= work.done_at < due + timedelta(days=1)
@@ -104,27 +104,27 @@ def test_an_open_outage_ends_before_the_move(inside, clock, run):
     ],
 )
 def test_a_refused_move_changes_nothing(clock, run, words, more, code, why):
-    said = run("rehearse", *words, typed="n\n", **more)
-    assert (said.exit_code, why in said.output) == (code, True), said.output
+    result = run("rehearse", *words, typed="n\n", **more)
+    assert (result.exit_code, why in result.output) == (code, True), result.output
     assert not is_rehearsal(clock)
     assert not rehearsal.read_offset(db.engine)
 
 
 def test_tick_until_leaves_the_clock_and_says_so(clock, run):
-    said = run("tick", "--until", (clock.now() + timedelta(days=2)).isoformat())
-    assert said.stdout.split()[1:] == ["done"]
-    assert "not moved" in said.stderr
-    assert "micro-projects rehearse" in said.stderr
+    result = run("tick", "--until", (clock.now() + timedelta(days=2)).isoformat())
+    assert result.stdout.split()[1:] == ["done"]
+    assert "not moved" in result.stderr
+    assert "micro-projects rehearse" in result.stderr
     assert not is_rehearsal(clock)
 
 
 @pytest.mark.skipif(is_synchronised(), reason="a synchronised clock is never checked for jumps")
 def test_tick_until_on_served_data_runs_nothing_and_names_the_command(inside, clock, run):
     Beat(inside, beat)()
-    said = run("tick", "--until", (clock.now() + timedelta(days=2)).isoformat())
-    assert said.exit_code == 1
-    assert "no jobs were run" in said.stderr
-    assert "micro-projects rehearse" in said.stderr
+    result = run("tick", "--until", (clock.now() + timedelta(days=2)).isoformat())
+    assert result.exit_code == 1
+    assert "no jobs were run" in result.stderr
+    assert "micro-projects rehearse" in result.stderr
 
 
 @pytest.mark.each_database
@@ -132,14 +132,14 @@ def test_production_refuses_the_data_and_its_backup(run, databases, database_kin
     assert run("rehearse", "--days", 2, "--yes").exit_code == 0
     assert run("backup", tmp_path / "backup").exit_code == 0
     elsewhere = {"HOME": tmp_path / "home", "DATABASE_URL": databases.bare(database_kind)}
-    for said in (
+    for result in (
         *(run(command, **PRODUCTION) for command in ("init", "tick", "doctor")),
         run("restore", tmp_path / "backup", **elsewhere, **PRODUCTION),
     ):
-        assert said.exit_code
-        assert rehearsal.NOT_FOR_PRODUCTION in said.output
-    said = run("restore", tmp_path / "backup", **elsewhere)
-    assert "this is a rehearsal" in said.output
+        assert result.exit_code
+        assert rehearsal.NOT_FOR_PRODUCTION in result.output
+    result = run("restore", tmp_path / "backup", **elsewhere)
+    assert "this is a rehearsal" in result.output
     assert days_ahead(RehearsalClock(tmp_path / "home" / "rehearsal_clock")) == 2
 
 

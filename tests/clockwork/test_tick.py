@@ -48,9 +48,9 @@ def test_missed_work_is_done_once_and_both_times_are_kept(inside, founded, clock
 
 def test_the_command_does_what_is_due_until_the_time_it_is_told(inside, founded, clock, environment):
     def until(typed: str, **more: str) -> tuple[int, list[datetime]]:
-        said = CliRunner().invoke(cli, ["tick", "--until", typed], env=environment | more)
+        result = CliRunner().invoke(cli, ["tick", "--until", typed], env=environment | more)
         db.session.rollback()
-        return said.exit_code, [work.done_at for work in done_work("notice.gate")]
+        return result.exit_code, [work.done_at for work in done_work("notice.gate")]
 
     due = notices.newest(opened(founded, clock.now()).id, "C1")[0].gate_unconfirmed_at
     real = {"MICRO_PROJECTS_PRODUCTION": "1", "MICRO_PROJECTS_BASE_URL": "https://projects.example.cn"}
@@ -117,9 +117,9 @@ def test_a_kind_of_work_that_cannot_be_asked_holds_up_no_other(inside, founded, 
 
 
 def test_the_command_names_it_in_one_line(founded, environment, unlistable):
-    said = CliRunner().invoke(cli, ["tick"], env=environment)
-    assert said.exit_code == 1
-    (line,) = said.output.splitlines()
+    result = CliRunner().invoke(cli, ["tick"], env=environment)
+    assert result.exit_code == 1
+    (line,) = result.output.splitlines()
     assert "files.sweep" in line
     assert "No such file or directory" in line
 

@@ -18,8 +18,8 @@ WHERE locktype = 'advisory' AND granted AND objid = :whose AND datname = current
 
 @pytest.mark.postgres
 def test_one_at_a_time_until_it_is_lost(database_url: str) -> None:
-    one, other = (create_engine(database_url, poolclass=NullPool) for _ in range(2))
-    first = turn_if_free(one, CLOCK)
+    engine, other = (create_engine(database_url, poolclass=NullPool) for _ in range(2))
+    first = turn_if_free(engine, CLOCK)
     assert first.__enter__()
     with turn_if_free(other, CLOCK) as second, turn(other, SIGNER):
         assert not second

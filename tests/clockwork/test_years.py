@@ -72,13 +72,13 @@ def put(numbers: range, tables: dict[str, dict[str, object]]) -> None:
     with closing(sqlite3.connect(str(db.engine.url.database))) as connection, connection:
         connection.execute("PRAGMA ignore_check_constraints = ON")
         connection.execute("BEGIN")
-        guards = connection.execute("SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'")
-        for name in [name for name, table in guards if table in tables]:
+        triggers = connection.execute("SELECT name, tbl_name FROM sqlite_master WHERE type = 'trigger'")
+        for name in [name for name, table in triggers if table in tables]:
             connection.execute(f'DROP TRIGGER "{name}"')
-        for table, said in tables.items():
+        for table, values in tables.items():
             columns = connection.execute(f'PRAGMA table_info("{table}")').fetchall()
             long_ago = {"DATETIME": PAST, "DATE": PAST[:10]}
-            row = {name: long_ago.get(kind, OWN) for _, name, kind, needed, *_ in columns if needed} | said
+            row = {name: long_ago.get(kind, OWN) for _, name, kind, needed, *_ in columns if needed} | values
             names, marks = '", "'.join(row), ", ".join("?" * len(row))
             connection.executemany(
                 f'INSERT INTO "{table}" ("{names}") VALUES ({marks})',
@@ -89,7 +89,7 @@ def put(numbers: range, tables: dict[str, dict[str, object]]) -> None:
 def due() -> list[tuple[str, str]]:
     """What a tick finds, without the tests' own second look."""
     awake, due_of = inspect.unwrap(scheduler.awake), inspect.unwrap(scheduler.due_of)
-    return [(job.name, one.key) for job in awake() for one in due_of(job, now())]
+    return [(job.name, item.key) for job in awake() for item in due_of(job, now())]
 
 
 def steps(work: Callable[[], object] = due) -> int:
@@ -115,7 +115,7 @@ def test_what_is_over_costs_a_quiet_tick_no_step(inside: Flask, clock, what: str
 
 def steps_for_each(name: str, tables: dict[str, dict[str, object]]) -> float:
     """What it costs a kind of work to pass one more of these by."""
-    (job,) = (one for one in scheduler.jobs() if one.name == name)
+    (job,) = (candidate for candidate in scheduler.jobs() if candidate.name == name)
     put(range(1, 3), tables)
     few = steps(lambda: list(job.due(now())))
     put(range(3, 103), tables)
@@ -228,7 +228,7 @@ def test_what_several_kinds_of_work_turn_on_is_read_once(inside: Flask) -> None:
     scheduler.tick(inside)
     with counted() as asked:
         assert scheduler.tick(inside) == 0
-    moved = [one for one in asked if one.startswith("SELECT id, ")]
+    moved = [statement for statement in asked if statement.startswith("SELECT id, ")]
     assert len(moved) == len(set(moved)) == 2
 
 

@@ -156,10 +156,10 @@ def test_every_named_tuple_unpacks_as_released():
             kind = getattr(import_module(module), name)
             fields = tuple(released.split(","))
             every = list(inspect.signature(kind).parameters)
-            for one in (kind(*fields), kind(*every), kind._make(every)):
-                assert one == fields == kind._fields, (module, name)
-                assert one._asdict() == dict(zip(fields, fields, strict=True)), (module, name)
-            assert [getattr(one, field) for field in every] == every, (module, name)
+            for instance in (kind(*fields), kind(*every), kind._make(every)):
+                assert instance == fields == kind._fields, (module, name)
+                assert instance._asdict() == dict(zip(fields, fields, strict=True)), (module, name)
+            assert [getattr(instance, field) for field in every] == every, (module, name)
 
 
 def test_open_data_columns_keep_their_released_order():

@@ -17,13 +17,15 @@ def test_what_takes_several_people_today_still_takes_one(inside, founded, clock)
     sys.modules.pop("micro_projects.voting.paper_letters", None)
     with pytest.warns(DeprecationWarning, match="is now"):
         letters = import_module("micro_projects.voting.paper_letters")
-    one, other = (founded.actor(login, clock.now()).id for login in ("resident01", "resident02"))
+    first, other = (founded.actor(login, clock.now()).id for login in ("resident01", "resident02"))
     round_ = SimpleNamespace(code="FT-LH-2026-R1", unit="person")
     with begin_write() as now:
-        letters.handed_in(one, round_, now)
+        letters.handed_in(first, round_, now)
         letters.handed_in([other], round_, now)
-    assert {letter.person_id for letter in db.session.query(Letter) if round_.code in letter.url} == {
-        one,
+    assert {
+        notification.person_id for notification in db.session.query(Letter) if round_.code in notification.url
+    } == {
+        first,
         other,
     }
 

@@ -18,7 +18,7 @@ HERE = Path(__file__).parent / "release_0_1_0"
 def released(what: str) -> dict[str, list[str]]:
     """The lines of a list: ``name: word word``."""
     lines = (HERE / f"{what}.txt").read_text(encoding="utf-8").splitlines()
-    return {name: words.split() for name, _, words in (line.rpartition(":") for line in lines)}
+    return {name: values.split() for name, _, values in (line.rpartition(":") for line in lines)}
 
 
 def test_every_route_takes_its_method_under_its_name(app: Flask) -> None:
@@ -28,13 +28,13 @@ def test_every_route_takes_its_method_under_its_name(app: Flask) -> None:
         for r in app.url_map.iter_rules()
         for method in r.methods or ()
     }
-    assert {(rule, one) for rule, every in released("routes").items() for one in every} - there == set()
+    assert {(rule, route) for rule, every in released("routes").items() for route in every} - there == set()
 
 
 @pytest.mark.filterwarnings("ignore:micro_projects.* is now:DeprecationWarning")
 def test_every_refusal_has_its_code_and_status() -> None:
     for module, refusals in released("refusals").items():
-        for name, was in (one.split("=") for one in refusals):
+        for name, was in (entry.split("=") for entry in refusals):
             refusal = getattr(import_module(f"micro_projects.{module}"), name)
             assert f"{refusal.code},{refusal.status}" == was, (module, name)
 
@@ -54,9 +54,9 @@ def test_every_command_takes_its_arguments_and_flags_and_needs_no_other() -> Non
             assert isinstance(command, click.Group), name
             command = command.commands[word]
         takes = {
-            word.upper() if isinstance(one, click.Argument) else word: one.required
-            for one in command.params
-            for word in one.opts
+            word.upper() if isinstance(param, click.Argument) else word: param.required
+            for param in command.params
+            for word in param.opts
         }
         assert {word for word, needed in takes.items() if needed} <= set(took) <= set(takes), name
         placed = [word for word in took if word.isupper()]

@@ -47,10 +47,10 @@ def sign_in(client, login="worker1"):
 @pytest.fixture
 def story(inside, clock, founded):
     """An open cycle with one submitted proposal."""
-    made = Story(inside, clock, founded).begin()
-    made.submitted()
+    scenario = Story(inside, clock, founded).begin()
+    scenario.submitted()
     tick(inside)
-    return made
+    return scenario
 
 
 def of(n):
@@ -69,8 +69,8 @@ def test_what_was_typed_or_scanned_is_told_by_its_form():
         "path", "/proposals/FT-LH-2026-001?a=1"
     )
     assert rules.scanned("ft-lh-2026-001") == Scanned("subject", "FT-LH-2026-001")
-    for words in ("杨军", "138 0000 0051", "999999197602035854", "99999919760203585X", "2栋0102", "12-3-101"):
-        assert rules.scanned(words) == Scanned("words", words)
+    for text in ("杨军", "138 0000 0051", "999999197602035854", "99999919760203585X", "2栋0102", "12-3-101"):
+        assert rules.scanned(text) == Scanned("words", text)
     assert rules.names("杨军\r\n\n  李四 ；王五、赵六") == ["杨军", "李四", "王五", "赵六"]
 
 
@@ -92,8 +92,8 @@ def test_so_is_one_without_a_year(code):
 
 def test_a_slip_that_ends_like_a_number_is_a_slip():
     typed = [f"ABCD-EFG{m}-M{n}" for m in range(10) for n in range(100, 1000)]
-    slips = [one for one in typed if base32.is_valid_code(base32.normalize_code(one), 12)]
-    assert {rules.scanned(one).kind for one in slips} == {"slip"}
+    slips = [code for code in typed if base32.is_valid_code(base32.normalize_code(code), 12)]
+    assert {rules.scanned(code).kind for code in slips} == {"slip"}
 
 
 def test_a_slip_that_ends_like_a_year_is_a_slip():
@@ -112,8 +112,8 @@ def test_a_worker_searches_opens_and_seconds_in_three_presses(client, story):
         page = client.get(opened.headers["Location"]).get_data(as_text=True)
     assert len(asked) <= 12
     proposal = db.session.scalars(select(Proposal)).one()
-    for said in ("提交一个提案", proposal.title, "现在没有投票", "打印激活单", "更正信息"):
-        assert said in page, said
+    for expected in ("提交一个提案", proposal.title, "现在没有投票", "打印激活单", "更正信息"):
+        assert expected in page, expected
     assert name not in page
     done = client.post(f"{opened.headers['Location']}/second", data={"proposal": proposal.code})
     assert "已登记附议" in client.get(done.headers["Location"]).get_data(as_text=True)
@@ -183,8 +183,8 @@ def test_a_sheet_of_thirty_names_is_entered_in_one_act(client, story):
         )
     assert len(asked) <= 16
     page = page.get_data(as_text=True)
-    for said in ("名册上没有", "只算一次", "太短", "提案人自己不能附议"):
-        assert said in page, said
+    for expected in ("名册上没有", "只算一次", "太短", "提案人自己不能附议"):
+        assert expected in page, expected
     ticked = [
         part.split('"')[0]
         for part in page.split('name="entry" value="')[1:]
@@ -199,7 +199,7 @@ def test_a_sheet_of_thirty_names_is_entered_in_one_act(client, story):
     assert (proposal.seconds, proposal.state) == (30, "seconded")
     facts = db.session.scalars(select(JournalEntry.facts).where(JournalEntry.act == "proposal.support")).all()
     assert len(facts) == 30
-    assert all('"paper":1' in one for one in facts)
+    assert all('"paper":1' in audit_facts for audit_facts in facts)
     assert 'name="names"' in client.get(sheet).text, "support stays open"
     assert client.post(sheet, data={"names": "", "entry": [of(70)[0].code], "enter": "1"}).status_code == 303
 
@@ -231,12 +231,20 @@ def test_a_sheet_sent_twice_leads_where_it_led(client, story):
 def test_a_name_added_after_looking_up_is_not_dropped(client, story):
     sign_in(client)
     sheet = f"{COUNTER}/seconds/{db.session.scalars(select(Proposal)).one().code}"
-    (first, one), (second, other) = of(50), of(51)
-    assert f'name="looked_up" value="{one}"' in client.post(sheet, data={"names": one, "look": "1"}).text
-    sent = {"looked_up": one, "names": f"{one}\r\n{other}", "entry": [first.code], "enter": "1"}
+    (first, first_name), (second, second_name) = of(50), of(51)
+    assert (
+        f'name="looked_up" value="{first_name}"'
+        in client.post(sheet, data={"names": first_name, "look": "1"}).text
+    )
+    sent = {
+        "looked_up": first_name,
+        "names": f"{first_name}\r\n{second_name}",
+        "entry": [first.code],
+        "enter": "1",
+    }
     answer = client.post(sheet, data=sent)
     assert (answer.status_code, f'value="{second.code}"' in answer.text) == (409, True)
-    sent |= {"looked_up": f"{one}\n{other}", "entry": [first.code, second.code]}
+    sent |= {"looked_up": f"{first_name}\n{second_name}", "entry": [first.code, second.code]}
     assert client.post(sheet, data=sent).location.endswith("entered=2")
 
 
@@ -356,13 +364,13 @@ def test_the_notices_and_projects_beyond_those_listed_bring_the_resident_along(
         with begin_write() as now:
             award(works.as_("officer"), project, contractor_of(works.as_("contractor1").id).id, "合理", now)
     visits, entry = Visits(inside, clock), of(200)[0].code
-    whole = {
+    all_links = {
         link for link in visits.opens("worker1", f"{COUNTER}/{entry}").links if f"resident={entry}" in link
     }
     monkeypatch.setattr(queries, "LISTED", 1)
     links = visits.opens("worker1", f"{COUNTER}/{entry}").links
-    left_out = " ".join(whole - set(links))
+    left_out = " ".join(all_links - set(links))
     assert ("/enter?" in left_out, f"about={old.code}" in left_out) == (True, True)
     further = [link for link in links if f"{COUNTER}/{entry}?more=" in link]
     assert len(further) == 2
-    assert whole <= set(visits.opens("worker1", further[0]).links)
+    assert all_links <= set(visits.opens("worker1", further[0]).links)

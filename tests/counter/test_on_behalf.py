@@ -32,13 +32,13 @@ def test_an_objection_is_entered_for_the_resident(client, inside, founded, clock
     entry, link = came(client, "/enter?resident=")
     form = client.get(link).get_data(as_text=True)
     assert f'name="resident" value="{entry.code}"' in form
-    said = {
+    fields = {
         "resident": entry.code,
         "channel": "counter",
         "about": "FT-LH-2026",
         "text": "资金池比去年少了一半。",
     }
-    sent = client.post(link.partition("?")[0], data=said)
+    sent = client.post(link.partition("?")[0], data=fields)
     assert sent.status_code == 303, sent.get_data(as_text=True)
     row = db.session.scalars(select(Objection)).one()
     assert row.person_id == entry.person_id

@@ -51,7 +51,7 @@ def never_signs_in(proposal):
 
 def asked(login="worker1"):
     query = select(Letter).filter_by(person_id=counter.person_of(login)).order_by(Letter.id)
-    return [one for one in db.session.scalars(query) if "收不到消息" in one.msgid]
+    return [notification for notification in db.session.scalars(query) if "收不到消息" in notification.msgid]
 
 
 @pytest.mark.parametrize("reached_by", ["account", "sms", ""])
@@ -65,9 +65,9 @@ def test_a_worker_is_led_to_an_author_who_may_appeal_and_on_to_the_appeal(story,
     with begin_write() as now:
         screening.screen(story.as_("officer"), proposal, False, "manager_duty", "应由物业办理。", now)
     assert len(asked()) == (0 if reached_by else 1)
-    for letter in asked():
-        assert letter.url == f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
-        assert proposal.code in visits.sees("worker1", letter.url)
+    for notification in asked():
+        assert notification.url == f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
+        assert proposal.code in visits.sees("worker1", notification.url)
         assert "申诉" in visits.sees("worker1", f"/proposals/{proposal.code}")
 
 
@@ -85,10 +85,10 @@ def test_the_workers_hear_when_and_where_an_appeal_is_heard(story, inside, clock
     with begin_write() as now:
         convening.cancel(chair, session, "台风", now)
     at_counter = f"/c/FT-LH/counter/{people.entry_of(proposal.author_id).code}"
-    assert [one.url for one in asked()] == [at_counter] * 3
+    assert [notification.url for notification in asked()] == [at_counter] * 3
     page = visits.sees("worker1", "/letters")
-    for words in ("在二楼会议室由议事会审议", "在一楼大厅由议事会审议", "这次不用到会"):
-        assert words in page
+    for expected in ("在二楼会议室由议事会审议", "在一楼大厅由议事会审议", "这次不用到会"):
+        assert expected in page
 
 
 def test_the_counter_lists_an_authors_proposal_and_offers_no_second_of_it(story, inside, clock):
@@ -109,18 +109,18 @@ def test_the_workers_hear_of_an_author_who_must_amend(story):
         disclosure_hooks.apply_upheld_objection(
             "proposal", proposal.id, notice, "substance", story.as_("officer2"), now
         )
-    assert ["修改文本" in one.msgid for one in asked()] == [True]
+    assert ["修改文本" in notification.msgid for notification in asked()] == [True]
 
 
 def test_a_merge_is_passed_on_and_its_text_is_the_authors_whoever_entered_it(story):
     first, second = story.screened(), story.screened(True, OTHER, "resident02")
     story.pass_until(first, "deliberating")
     first, second = proposals.by_id(first.id), proposals.by_id(second.id)
-    for one in (first, second):
-        never_signs_in(one)
+    for proposal in (first, second):
+        never_signs_in(proposal)
     with begin_write() as now:
         offer = texts.offer_merge(story.as_("worker1"), first, [second], TEXT, now)
-    assert [OTHER.title in one.facts for one in asked()] == [True]
+    assert [OTHER.title in notification.facts for notification in asked()] == [True]
     with begin_write() as now:
         texts.answer_merge(story.as_("worker1"), offer, second, True, now)
     assert [line.version.made_by for line in versions.of(first.id)] == [first.author_id] * 2
@@ -135,9 +135,9 @@ def test_the_workers_hear_of_an_objector_who_may_appeal_but_not_who_it_is(story)
     assert re.search(r"答复后\d+个工作日内", visits.sees("worker2", f"{entered}/slip"))
     for at in (entered, own):
         visits.decides(visits.takes_up(at), "rejected")
-    (letter,) = asked()
-    assert (letter.url, "赵" in letter.facts) == (entered, False)
-    assert "为提出人代办" in visits.sees("worker1", letter.url)
+    (notification,) = asked()
+    assert (notification.url, "赵" in notification.facts) == (entered, False)
+    assert "为提出人代办" in visits.sees("worker1", notification.url)
 
 
 def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(story, inside, clock):
@@ -152,10 +152,10 @@ def test_a_worker_is_led_to_an_author_who_may_carry_a_proposal_on_and_on_to_it(s
     opened(story.founded, story.now, year=2027)
     story.pass_days(1)
     story.pass_days(13)
-    (letter,) = asked()
+    (notification,) = asked()
     visits = Visits(inside, clock)
     assert "带到2027年第1批" in visits.sees("worker1", "/letters")
-    assert proposal.code in visits.sees("worker1", letter.url)
+    assert proposal.code in visits.sees("worker1", notification.url)
     assert "带到下一批" in visits.sees("worker1", f"/proposals/{proposal.code}")
 
 

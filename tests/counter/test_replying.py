@@ -46,20 +46,20 @@ def test_a_worker_who_did_not_answer_enters_her_reply(
     form = visits.opens("worker1", counter).link("/c/FT-LH/matters/new?resident=")
     at = visits.presses("worker1", form, "/matters/new", text="井盖缺失").path
     db.session.rollback()
-    matter = here.answer(queries.matter(at.rpartition("/")[2]), "worker1")
+    service_request = here.answer(queries.matter(at.rpartition("/")[2]), "worker1")
     hers = visits.opens("worker2", counter).link(at)
     own = visits.opens("worker1", hers)
     assert "请换一位没有经办的工作人员" in own.text
-    assert not any(one.action.endswith("/reply") for one in own.forms)
+    assert not any(page_form.action.endswith("/reply") for page_form in own.forms)
     visits.sends("worker1", f"{at}/reply", 403, solved="yes", resident=entry.code)
     for who in ("", "resident05", "admin", "officer"):
         visits.sends(who, f"{at}/reply", 403, solved="yes", resident=entry.code)
     page = visits.presses("worker2", hers, "/reply", 422, solved="no", text="")
     visits.presses("worker2", page, "/reply", solved="no", text="还是没有盖")
     assert "还是没有盖" in visits.sees("", at)
-    here.answer(here.read(matter), "worker1")
+    here.answer(here.read(service_request), "worker1")
     visits.presses("worker2", hers, "/reply", solved="yes")
-    assert here.read(matter).state == "solved"
+    assert here.read(service_request).state == "solved"
     line = db.session.scalars(db.select(JournalEntry).filter_by(act="matter.confirm")).one()
     assert (line.person_id, line.on_behalf_of) == (here.as_("worker2").id, person)
 
@@ -67,22 +67,22 @@ def test_a_worker_who_did_not_answer_enters_her_reply(
 def test_nothing_is_entered_for_who_left_the_roll(
     here: Neighbourhood, visits: Visits, entry: RollEntry
 ) -> None:
-    matter = here.answer(here.trouble("井盖缺失", "worker1", resident=entry), "worker1")
-    page = visits.opens("worker2", f"/matters/{matter.code}?resident={entry.code}")
+    service_request = here.answer(here.trouble("井盖缺失", "worker1", resident=entry), "worker1")
+    page = visits.opens("worker2", f"/matters/{service_request.code}?resident={entry.code}")
     with begin_write() as now:
         roll.remove_from_roll(here.as_("worker1"), places.place("FT-LH"), entry, "迁出本社区", now)
     visits.presses("worker2", page, "/reply", 403, solved="yes")
 
 
 def test_the_counter_does_not_tell_what_somebody_sent_themselves(here: Neighbourhood, visits: Visits) -> None:
-    matter = here.answer(here.trouble("井盖缺失"), "worker1")
-    entry = people.entry_of(matter.reporter_id)
+    service_request = here.answer(here.trouble("井盖缺失"), "worker1")
+    entry = people.entry_of(service_request.reporter_id)
     assert entry is not None
-    assert matter.code not in visits.opens("worker2", f"/c/FT-LH/counter/{entry.code}").html
-    assert visits.sees("worker2", f"/matters/{matter.code}?resident={entry.code}") == visits.sees(
-        "worker2", f"/matters/{matter.code}"
+    assert service_request.code not in visits.opens("worker2", f"/c/FT-LH/counter/{entry.code}").html
+    assert visits.sees("worker2", f"/matters/{service_request.code}?resident={entry.code}") == visits.sees(
+        "worker2", f"/matters/{service_request.code}"
     )
-    visits.sends("worker2", f"/matters/{matter.code}/reply", 403, solved="yes", resident=entry.code)
+    visits.sends("worker2", f"/matters/{service_request.code}/reply", 403, solved="yes", resident=entry.code)
 
 
 def test_a_grids_own_worker_is_not_led_to_an_empty_choice_of_counters(here: Neighbourhood) -> None:

@@ -92,7 +92,7 @@ def test_a_batch_can_be_printed_again_after_hundreds_of_single_letters(inside, c
     for entries in (batch, *[[single]] * 201):
         with begin_write() as now:
             code_actions.issue(
-                by, voting.round, {one.id: base32.generate_code(18) for one in entries}, now, again=True
+                by, voting.round, {entry.id: base32.generate_code(18) for entry in entries}, now, again=True
             )
     page = Visits(inside, clock).browser("worker1").get(f"/rounds/{voting.round.code}/letters").text
     assert "/letters/1/again" in page

@@ -83,7 +83,7 @@ def test_a_resident_is_found_though_somebody_elsewhere_has_their_telephone(
 def test_a_sheet_is_not_entered_when_somebody_ticked_has_left(counter: Counter) -> None:
     place, code = counter.founded.place(), counter.at.split("/")[2]
     both = [db.session.get_one(RollEntry, counter.lives("测试甲", f"TEST0000000{n}", place.id)) for n in "12"]
-    ticked = [one.code for one in both]
+    ticked = [entry.code for entry in both]
     with begin_write() as now:
         roll_actions.remove_from_roll(counter.founded.actor("worker1", now), place, both[0], "moved", now)
     sheet = f"/c/FT-LH/counter/seconds/{code}"

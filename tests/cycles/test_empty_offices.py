@@ -24,11 +24,11 @@ def empty(founded, clock):
     """What somebody's desk says of offices, in a community with a cycle."""
     cycles.opened(founded, clock.now())
 
-    def said(login):
+    def vacancy_tasks(login):
         lines = desk_lines(founded.actor(login, clock.now()), clock.now(), NOBODY)
         return [(line["what"].partition("：")[0], line["url"], line["waits"]) for line in lines]
 
-    return said
+    return vacancy_tasks
 
 
 @pytest.mark.each_database
@@ -38,11 +38,11 @@ def test_from_the_day_the_last_term_ends_until_a_successors_begins(inside, found
     takes_office(founded, "resident01", "moderator", "FT-LH", in_days=2)
     assert empty("admin") == []
     Visits(inside, clock).days(1)
-    said = "莲花社区现在没有人担任“议事会召集人”"
-    assert empty("admin") == [(said, "/people/FT-LH", False)]
-    assert empty("officer") == empty("district") == [(said, "/c/FT-LH", True)]
+    message = "莲花社区现在没有人担任“议事会召集人”"
+    assert empty("admin") == [(message, "/people/FT-LH", False)]
+    assert empty("officer") == empty("district") == [(message, "/c/FT-LH", True)]
     assert empty("worker9") == empty("resident02") == []
-    assert said in Visits(inside, clock).sees("admin", "/desk")
+    assert message in Visits(inside, clock).sees("admin", "/desk")
     english = Visits(inside, clock)
     english.sends("admin", "/preferences", lang="en", next="/desk")
     assert "Nobody holds the role “Moderator” in Lianhua" in english.sees("admin", "/desk")

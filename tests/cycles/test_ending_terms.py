@@ -34,11 +34,11 @@ def on(founded, clock):
     """What somebody's desk says of the new year on a day of 2026, where a community has a cycle."""
     cycles.opened(founded, clock.now())
 
-    def said(day, login, words=NEW_YEAR):
+    def tasks_on(day, login, text=NEW_YEAR):
         at = datetime.fromisoformat(f"{day}T00:30+08:00")
-        return desk_lines(founded.actor(login, at), at, words)
+        return desk_lines(founded.actor(login, at), at, text)
 
-    return said
+    return tasks_on
 
 
 def where(lines):

@@ -38,8 +38,8 @@ def another(entry: Entry) -> tuple[str, Any]:
 def test_a_community_sets_every_rule(app: Flask, name: str) -> None:
     entry, standard = ENTRIES[name], Pack()
     typed, wanted = another(entry)
-    one = inputs(entry)[0]
-    sent = {one.name: typed} if typed else {"year": "2026"}
+    field = inputs(entry)[0]
+    sent = {field.name: typed} if typed else {"year": "2026"}
     if standard.receipts and name != "receipts":
         sent["receipts"] = "y"
     if name != "channels":
@@ -47,10 +47,10 @@ def test_a_community_sets_every_rule(app: Flask, name: str) -> None:
     with app.test_request_context(method="POST", data=sent):
         form = PlanCycle(data=starting(2026, date(2026, 3, 2)))
         form.validate()
-        assert not form[one.name].errors
-        pack = form.pack()
-    value = {**getattr(standard, name), one.part: wanted} if entry.parts else wanted
-    assert pack == replace(standard, **{name: value})
+        assert not form[field.name].errors
+        ruleset = form.pack()
+    value = {**getattr(standard, name), field.part: wanted} if entry.parts else wanted
+    assert ruleset == replace(standard, **{name: value})
 
 
 READ = re.compile(r"pack(?:_of\((?:[^()]|\([^()]*\))*\))?\.(\w+)|\"(\w+_days)\"")
@@ -101,8 +101,13 @@ def test_a_pack_is_compared_with_the_year_before(app: Flask) -> None:
 
 def test_a_pack_frozen_before_a_rule_existed_still_reads() -> None:
     kept = {"name": "shenzhen", "pool": 100, "notice_days": {"D1": 7}}
-    pack = Pack.said(kept)
-    assert (pack.pool, pack.penalty, pack.notice_days["D1"], pack.notice_days["E1"]) == (100, 0, 7, 3)
+    ruleset = Pack.said(kept)
+    assert (ruleset.pool, ruleset.penalty, ruleset.notice_days["D1"], ruleset.notice_days["E1"]) == (
+        100,
+        0,
+        7,
+        3,
+    )
 
 
 @pytest.mark.parametrize("majority", [5000, 6667])

@@ -100,8 +100,8 @@ def test_planned_moved_opened(client, app, founded, clock):
     assert client.post("/c/FT-LH/2026/open").status_code == 409
 
     move(app, founded, clock)
-    desk = client.get("/desk").get_data(as_text=True)
-    assert "核对并启动2026年度" in desk
+    tasks = client.get("/desk").get_data(as_text=True)
+    assert "核对并启动2026年度" in tasks
     assert "启动年度工作，公布规则" in client.get("/c/FT-LH/2026/open").get_data(as_text=True)
     assert client.post("/c/FT-LH/2026/open").headers["Location"] == "/c/FT-LH/2026"
     assert client.post("/c/FT-LH/2026/open").status_code == 409
@@ -259,8 +259,8 @@ def test_a_planned_year_hides_none_that_runs_and_speaks_english(client, app, fou
     for address in ("/", "/c/FT-LH"):
         assert "规则正在公示" in client.get(address).get_data(as_text=True)
     client.set_cookie("lang", "en", domain="127.0.0.1")
-    said = client.get(NEW).get_data(as_text=True)
-    assert "One vote for each household" in said
-    form = said.partition('data-draft="cycle')[2].partition("</form>")[0]
+    page = client.get(NEW).get_data(as_text=True)
+    assert "One vote for each household" in page
+    form = page.partition('data-draft="cycle')[2].partition("</form>")[0]
     assert 'name="quorum"' in form
     assert not re.findall(r"[\u4e00-\u9fff]+", form)

@@ -41,24 +41,24 @@ def lasts(notice, days):
 def test_rules_frozen_without_the_procedure_keep_their_bytes_and_meaning():
     added = {entry.name for entry in SIMPLIFIED.entries}
     stored = canonical.dump({name: value for name, value in asdict(Pack()).items() if name not in added})
-    pack = Pack.thawed(stored)
-    assert pack.frozen() == stored
-    assert not pack.is_small(Money.yuan(100))
-    assert not pack.by_kind
+    ruleset = Pack.thawed(stored)
+    assert ruleset.frozen() == stored
+    assert not ruleset.is_small(Money.yuan(100))
+    assert not ruleset.by_kind
 
 
 @pytest.mark.parametrize("preset", PRESETS)
 @pytest.mark.parametrize("yuan", [10_000, 2_000_000])
 def test_presets_are_valid_for_small_and_large_budgets(preset, yuan):
-    pack = build_pack(preset, Money.yuan(yuan))
-    assert pack_rules.faults(pack) == []
-    assert Pack.thawed(pack.frozen()) == pack
+    ruleset = build_pack(preset, Money.yuan(yuan))
+    assert pack_rules.faults(ruleset) == []
+    assert Pack.thawed(ruleset.frozen()) == ruleset
 
 
 def test_the_limit_is_disclosed_and_inclusive():
-    pack = build_pack()
-    assert canonical.load(pack.frozen())["simplified_limit"] == 20_000_00
-    assert [pack.is_small(Money(fen)) for fen in (0, 20_000_00, 20_000_01)] == [False, True, False]
+    ruleset = build_pack()
+    assert canonical.load(ruleset.frozen())["simplified_limit"] == 20_000_00
+    assert [ruleset.is_small(Money(fen)) for fen in (0, 20_000_00, 20_000_01)] == [False, True, False]
 
 
 @pytest.mark.parametrize(
@@ -102,7 +102,7 @@ class TestInACommunity:
         assert opinions.of(large).assessed is None
         assert "只看征集的日期" in client.get("/c/FT-LH/2026").text
         assert "一般程序" in client.get(f"/proposals/{large.code}").text
-        assert [one.due.code for one in due_motions(small.place_id, batch.now)] == [small.code]
+        assert [motion.due.code for motion in due_motions(small.place_id, batch.now)] == [small.code]
 
     def test_conditions_pages_give_only_the_simplified_deadline(self, batch, client):
         small = batch.review(OTHER, price=Money.yuan(9_000))

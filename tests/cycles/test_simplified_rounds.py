@@ -34,9 +34,9 @@ def batch(app, clock, founded, inside):
     return Batch(app, clock, founded)
 
 
-def advance_pair(batch, second, pack):
+def advance_pair(batch, second, ruleset):
     """Take the tea party and a second proposal as far as the notice D2."""
-    batch.begin(pack)
+    batch.begin(ruleset)
     tea, other = batch.review(), batch.review(second, "resident02")
     batch.close_window()
     batch.clear_notice(other, "D1")
@@ -76,7 +76,9 @@ def test_a_mixed_batch_decides_its_small_proposals_first(batch, tmp_path):
     assert not hooks.unfinished(batch.cycle_id)
     assert not db.session.scalar(select(due_queries.cycle_waits(literal(batch.cycle_id))))
     assert faults(batch.council, "FT-LH/2026", tmp_path) == []
-    assert [one for one in examine(batch.app) if one.check != "schema"] == []  # tests do not migrate
+    assert [
+        finding for finding in examine(batch.app) if finding.check != "schema"
+    ] == []  # tests do not migrate
 
 
 def test_a_void_simplified_round_is_repeated_without_the_large_proposal(batch):
@@ -84,7 +86,7 @@ def test_a_void_simplified_round_is_repeated_without_the_large_proposal(batch):
     users = Objecting(batch)
     users.decides(users.takes_up(users.objects("resident20", newest(small, "D3"), small.code)), "procedure")
     batch.council.tick()
-    assert [(one.state, one.simplified) for one in rounds.of_cycle(batch.cycle_id)] == [
+    assert [(round_.state, round_.simplified) for round_ in rounds.of_cycle(batch.cycle_id)] == [
         ("void", True),
         ("frozen", True),
     ]
@@ -142,7 +144,7 @@ def test_tasks_reminders_and_lists_follow_each_proposals_procedure(batch):
     with begin_write() as now:
         conditions.opine(batch.as_("officer"), large, large.estimate, now)
     batch.carry_all()
-    due = {one.facts["title"]: one.deadline for one in desk_queries.desk(batch.as_("worker1"), batch.now)}
+    due = {task.facts["title"]: task.deadline for task in desk_queries.desk(batch.as_("worker1"), batch.now)}
     assert due[small.title] == newest(small, "D2").ends_at
     assert due[large.title] > newest(large, "D2").ends_at
     visits = Visits(batch.app, batch.clock)

@@ -37,11 +37,13 @@ def story(inside: Flask, clock: ManualClock, founded: Founded) -> Story:
     return Story(inside, clock, founded).begin()
 
 
-def opened_early(story: Story, pack: Pack | None = None) -> None:
+def opened_early(story: Story, ruleset: Pack | None = None) -> None:
     """The cycle of 2027 is open, long before it asks for ideas."""
     later = dates(story.now + timedelta(days=200))
     with begin_write() as now:
-        cycle = actions.plan(story.as_("moderator"), story.founded.place(), 2027, pack or Pack(), later, now)
+        cycle = actions.plan(
+            story.as_("moderator"), story.founded.place(), 2027, ruleset or Pack(), later, now
+        )
         actions.decided(cycle.id, True, story.as_("moderator"), now)
         actions.open_cycle(story.as_("officer"), cycle, now)
 
@@ -96,8 +98,8 @@ def test_an_objection_brings_nothing_back_that_goes_on_in_the_next_cycle(story: 
         proposal_actions.carry(story.as_("resident01"), proposal, later, now)
     visits.decides(objection, outcome)
     assert proposal.state == "deferred"
-    told = visits.sees("resident01", "/letters")
-    assert ("请修改文本" in told, "不用再修改" in told) == (False, outcome == "substance")
+    inbox = visits.sees("resident01", "/letters")
+    assert ("请修改文本" in inbox, "不用再修改" in inbox) == (False, outcome == "substance")
 
 
 def test_a_hearing_belongs_to_the_year_of_its_proposal(story: Story) -> None:
@@ -131,11 +133,11 @@ def test_a_matter_becomes_a_proposal_of_the_year_that_asks_for_them(
 ) -> None:
     near = Neighbourhood(inside, clock, founded)
     near.begin()
-    matter = near.listed().trouble()
+    service_request = near.listed().trouble()
     opened_early(near)
     with begin_write() as now:
-        proposing_actions.price(near.as_("officer"), matter, "要换整条线路。", now)
-        draft = proposing_actions.propose(near.as_("resident05"), matter, now)
+        proposing_actions.price(near.as_("officer"), service_request, "要换整条线路。", now)
+        draft = proposing_actions.propose(near.as_("resident05"), service_request, now)
     assert draft.cycle_id == queries.cycle("FT-LH", 2026).id
 
 
@@ -145,13 +147,13 @@ def test_what_is_urgent_is_paid_out_of_the_reserve_of_the_year_in_which_it_is_or
 ) -> None:
     near = Neighbourhood(inside, clock, founded)
     near.begin()
-    matter = near.listed().trouble()
+    service_request = near.listed().trouble()
     opened_early(near)
     clock.move_to(datetime.fromisoformat(f"{day}+08:00"))
     with begin_write() as now:
-        said = ("水管爆了", "换一段管子", "works", Money.yuan(12_000))
-        made = urgent_actions.order(near.as_("officer"), matter, *said, now)
-    assert made.cycle_id == queries.cycle("FT-LH", year).id
+        details = ("水管爆了", "换一段管子", "works", Money.yuan(12_000))
+        urgent = urgent_actions.order(near.as_("officer"), service_request, *details, now)
+    assert urgent.cycle_id == queries.cycle("FT-LH", year).id
 
 
 def test_an_urgent_order_is_offered_by_the_reserve_that_would_pay_it(

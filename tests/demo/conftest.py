@@ -22,12 +22,12 @@ def app(tmp_path: Path) -> Iterator[Flask]:
     from micro_projects.settings import from_environment
 
     settings = from_environment({"MICRO_PROJECTS_HOME": str(tmp_path / "home"), "MICRO_PROJECTS_DEMO": "1"})
-    made = create_app(settings)
-    with made.app_context():
-        assert filling.load(made, lambda: migrations.upgrade(db.engine))
+    application = create_app(settings)
+    with application.app_context():
+        assert filling.load(application, lambda: migrations.upgrade(db.engine))
         db.session.remove()
-    yield made
-    with made.app_context():
+    yield application
+    with application.app_context():
         db.session.remove()
         db.engine.dispose()
     shutil.rmtree(tmp_path / "home")

@@ -26,11 +26,11 @@ def test_the_council_ends_its_session_a_visitor_objects_and_the_vote_opens(app: 
     home = app.extensions["settings"].home
     assert moving.begin(app, "FT-ML")
     assert not moving.begin(app, "FT-LH"), "one at a time"
-    playing = next(one for one in threading.enumerate() if one.name == "demo FT-ML")
+    playing = next(thread for thread in threading.enumerate() if thread.name == "demo FT-ML")
     playing.join(600)
     assert moving.stuck(home) == []
     assert moving.played(home) is None
-    (stand,) = (one for one in positions.stands(home) if one.place == "FT-ML")
+    (stand,) = (position for position in positions.stands(home) if position.place == "FT-ML")
     assert stand.station == "council_notice"
     with browser(app) as client:
         visitor = Visitor(client, "")
@@ -39,10 +39,10 @@ def test_the_council_ends_its_session_a_visitor_objects_and_the_vote_opens(app: 
             f"{notice.path}/object", "/object", about="procedure", text="会议通知得太晚。"
         )
         assert moving.begin(app, "FT-ML")
-        next(one for one in threading.enumerate() if one.name == "demo FT-ML").join(600)
+        next(thread for thread in threading.enumerate() if thread.name == "demo FT-ML").join(600)
         assert moving.stuck(home) == []
         assert "演示系统自动答复" in visitor.get(objection.path).text
-    assert {one.place: one.station for one in positions.stands(home)}["FT-ML"] == "voting"
+    assert {position.place: position.station for position in positions.stands(home)}["FT-ML"] == "voting"
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []
 
@@ -50,7 +50,9 @@ def test_the_council_ends_its_session_a_visitor_objects_and_the_vote_opens(app: 
 @pytest.mark.slow
 def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) -> None:
     home = app.extensions["settings"].home
-    code = next(one.url for one in positions.stands(home) if one.place == "FT-GY").split("/")[2]
+    code = next(position.url for position in positions.stands(home) if position.place == "FT-GY").split("/")[
+        2
+    ]
     with app.app_context(), begin_write() as now:
         account = people.account("gy-moderator")
         assert account is not None
@@ -58,9 +60,9 @@ def test_after_a_void_round_the_next_station_is_the_vote_held_again(app: Flask) 
             people.actor(account.person_id, now), rounds.round_or_404(code), next(iter(GROUNDS)), now
         )
     assert moving.begin(app, "FT-GY")
-    next(one for one in threading.enumerate() if one.name == "demo FT-GY").join(600)
+    next(thread for thread in threading.enumerate() if thread.name == "demo FT-GY").join(600)
     assert not (home / moving.STUCK).exists()
-    (stand,) = (one for one in positions.stands(home) if one.place == "FT-GY")
+    (stand,) = (position for position in positions.stands(home) if position.place == "FT-GY")
     assert (stand.station, stand.url) == ("voting", f"/rounds/{code.removesuffix('1')}2/vote")
 
 

@@ -15,8 +15,8 @@ IDEAS = (*known_ideas.KNOWN.values(), *batches.SECOND_BATCH, *batches.WAITING, *
 def test_every_idea_has_its_english_and_a_scene():
     texts = {text for i in IDEAS for text in (i.title, i.problem, i.wish, i.location, i.beneficiaries)}
     assert texts - english.load_translations().keys() == set()
-    words = " ".join(pictures.SCENES).split()
-    assert [idea.title for idea in IDEAS if not any(word in idea.title for word in words)] == []
+    keywords = " ".join(pictures.SCENES).split()
+    assert [idea.title for idea in IDEAS if not any(word in idea.title for word in keywords)] == []
 
 
 def test_form_fields_and_visitors_own_sentences_stay_as_written():

@@ -108,10 +108,10 @@ def test_a_tick_until_a_later_time_takes_it_there(app: Flask, unserved: int, hou
     os.utime(home / TICK_MARK, (stopped, stopped))
     clock.forward(timedelta(hours=unserved))
     until = left + timedelta(hours=hours)
-    said = CliRunner().invoke(
+    result = CliRunner().invoke(
         cli, ["tick", "--until", until.isoformat()], env={"MICRO_PROJECTS_HOME": str(home)}
     )
-    assert said.exit_code == 0, said.output
+    assert result.exit_code == 0, result.output
     assert clock.now() >= until
     filling.go_on(app)
     served = max(left, until)
@@ -121,12 +121,12 @@ def test_a_tick_until_a_later_time_takes_it_there(app: Flask, unserved: int, hou
 
 
 def test_where_keys_are_shared_it_is_played_and_no_key_is_replaced(tmp_path: Path) -> None:
-    told = {"HOME": str(tmp_path / "home"), "SHARED": str(tmp_path / "shared"), "DEMO": "1"}
-    settings = from_environment({f"MICRO_PROJECTS_{name}": value for name, value in told.items()})
-    made = create_app(settings)
+    variables = {"HOME": str(tmp_path / "home"), "SHARED": str(tmp_path / "shared"), "DEMO": "1"}
+    settings = from_environment({f"MICRO_PROJECTS_{name}": value for name, value in variables.items()})
+    application = create_app(settings)
     before = {path: path.read_bytes() for path in settings.keys.iterdir()}
-    with made.app_context():
-        loaded = filling.load(made, lambda: None)
+    with application.app_context():
+        loaded = filling.load(application, lambda: None)
         db.engine.dispose()
     assert not (settings.home / "keys").exists()
     assert not loaded

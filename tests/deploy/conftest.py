@@ -15,5 +15,5 @@ def storage(tmp_path_factory: pytest.TempPathFactory) -> Iterator[bucket.Storage
     """S3-compatible storage, shared by the tests of a worker."""
     if bucket.program() is None:
         report_missing("SeaweedFS is not installed (scripts/system_packages.sh storage)")
-    with bucket.running(tmp_path_factory.mktemp("storage")) as made:
-        yield made
+    with bucket.running(tmp_path_factory.mktemp("storage")) as server:
+        yield server

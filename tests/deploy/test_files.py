@@ -26,20 +26,22 @@ def test_systemd_takes_the_units(tmp_path: Path) -> None:
     program.chmod(0o755)
     for unit in UNITS:
         (tmp_path / unit.name).write_text(unit.read_text().replace(PROGRAM, str(program)))
-    said = subprocess.run(
+    result = subprocess.run(
         ["systemd-analyze", "verify", *(str(tmp_path / unit.name) for unit in UNITS)],
         capture_output=True,
         text=True,
         check=False,
         timeout=60,
     )
-    assert said.returncode == 0, said.stderr
-    assert not said.stderr
+    assert result.returncode == 0, result.stderr
+    assert not result.stderr
 
 
 def test_a_back_up_by_hand_does_not_take_the_place_of_the_nights() -> None:
     unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-backup.service").read_text()
-    line = next(one for one in unit.splitlines() if PROGRAM in one).removeprefix("ExecStart=")
+    line = next(unit_line for unit_line in unit.splitlines() if PROGRAM in unit_line).removeprefix(
+        "ExecStart="
+    )
     line = line.replace("$$", "$").replace("%%", "%").replace(PROGRAM, "echo")
     night, day = (
         subprocess.check_output(["sh", "-c", line.replace("date ", f"date -d 2026-03-02T{at} ")], text=True)
@@ -60,7 +62,9 @@ def test_a_back_up_by_hand_does_not_take_the_place_of_the_nights() -> None:
 )
 def test_a_back_up_goes_when_it_is_a_week_old_and_seven_are_newer(tmp_path: Path, ages, left) -> None:
     unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-backup.service").read_text()
-    line = " && ".join(one.removeprefix("ExecStart=") for one in unit.splitlines() if " rm " in one)
+    line = " && ".join(
+        unit_line.removeprefix("ExecStart=") for unit_line in unit.splitlines() if " rm " in unit_line
+    )
     line = (
         line.replace("$$", "$").replace("%%", "%").replace("/var/lib/micro-projects-backups", str(tmp_path))
     )
@@ -110,15 +114,15 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
     (tmp_path / "runuser").chmod(0o755)
     script = (DEPLOY / "usr" / "local" / "bin" / "micro-projects").read_text()
 
-    def told(command: str = "doctor", **given: str) -> dict[str, str]:
-        said = subprocess.check_output(
+    def wrapper_environment(command: str = "doctor", **given: str) -> dict[str, str]:
+        output = subprocess.check_output(
             ["sh", "-c", script.replace("/etc/micro-projects/environment", str(settings)), "sh", command],
             env={"PATH": f"{tmp_path}:{os.defpath}", **given},
             text=True,
         )
-        return dict(line.removeprefix("MICRO_PROJECTS_").split("=", 1) for line in said.splitlines())
+        return dict(line.removeprefix("MICRO_PROJECTS_").split("=", 1) for line in output.splitlines())
 
-    assert told().items() >= {
+    assert wrapper_environment().items() >= {
         ("HOME", "/var/lib/micro-projects"),
         ("DATABASE_URL", standby),
         ("WECOM_ROBOTS", "FT-LH=one FT-HL=two"),
@@ -131,13 +135,13 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
         ("STORAGE_KEY", "ab"),
         ("umask", "0077"),
     }
-    assert told(MICRO_PROJECTS_DATABASE_URL="sqlite:///new")["DATABASE_URL"] == "sqlite:///new"
+    assert wrapper_environment(MICRO_PROJECTS_DATABASE_URL="sqlite:///new")["DATABASE_URL"] == "sqlite:///new"
 
     own_signer = {"MICRO_PROJECTS_SIGNER": "0", "MICRO_PROJECTS_SHARED": "/srv/district"}
-    assert told(**own_signer)["SHARED"] == "/srv/district"
+    assert wrapper_environment(**own_signer)["SHARED"] == "/srv/district"
     unit = (DEPLOY / "etc" / "systemd" / "system" / "micro-projects-signer.service").read_text()
     for name, value in {"HOME": "/var/lib/micro-projects-log", "SHARED": ""}.items():
-        assert told("log", **own_signer)[name] == value
+        assert wrapper_environment("log", **own_signer)[name] == value
         assert f" MICRO_PROJECTS_{name}={value} " in unit
 
 
@@ -155,5 +159,5 @@ def test_a_command_has_the_settings_as_systemd_reads_them_and_those_given_with_i
 def test_a_channel_that_could_never_send_stops_the_start(name: str, value: str) -> None:
     given = {"SECRET_KEY": "k", "SMTP_URL": "smtp://[::1]", "MAIL_FROM": "a@example.cn", name: value}
     with pytest.raises(WrongSetting, match=f"^MICRO_PROJECTS_{name}") as wrong:
-        from_environment({f"MICRO_PROJECTS_{key}": one for key, one in given.items()})
+        from_environment({f"MICRO_PROJECTS_{key}": setting for key, setting in given.items()})
     assert "hidden" not in str(wrong.value)

@@ -37,10 +37,10 @@ def test_people_sign_in_over_https_under_one_name(proxied: Proxy) -> None:
 
 
 def test_residents_behind_it_do_not_share_one_limit(proxied: Proxy) -> None:
-    with proxied.client("127.0.0.2") as one, proxied.client("127.0.0.3") as other:
-        guessing = Visitor(one, "resident01")
+    with proxied.client("127.0.0.2") as first, proxied.client("127.0.0.3") as other:
+        guessing = Visitor(first, "resident01")
         for n in range(ATTEMPTS):  # whoever guesses says each time that they are somebody else
-            one.headers["X-Forwarded-For"] = f"192.0.2.{n}"
+            first.headers["X-Forwarded-For"] = f"192.0.2.{n}"
             assert guessing.tries("/sign-in", login="resident01", password="wrong").status == 422
         assert guessing.tries("/sign-in", login="resident01", password=PASSWORD).status == 429
         Visitor(other, "resident01").sign_in(PASSWORD)
@@ -105,15 +105,15 @@ def machine(port: int = 0) -> Iterator[Upstream]:
 
 
 def test_a_machine_that_is_just_back_is_asked_when_the_other_goes(tmp_path: Path) -> None:
-    with ExitStack() as one, ExitStack() as other:
-        ports = [each.enter_context(machine()).server_port for each in (one, other)]
+    with ExitStack() as first, ExitStack() as other:
+        ports = [each.enter_context(machine()).server_port for each in (first, other)]
         with proxy(tmp_path, *ports) as before, before.client() as client:
-            one.close()
+            first.close()
             assert [client.post("/", content=b"x").status_code for _ in range(2)] == [204, 204]
-            one.enter_context(machine(ports[0]))
+            first.enter_context(machine(ports[0]))
             other.close()
             assert [client.post("/", content=b"x").status_code for _ in range(2)] == [204, 204]
-            one.close()
+            first.close()
             assert client.post("/", content=b"x").status_code == 503
 
 

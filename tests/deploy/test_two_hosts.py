@@ -155,21 +155,21 @@ def hosts(
 ) -> Iterator[list[Host]]:
     """Two machines with the same keys, database and files; a failure shows what they said."""
     ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
-    told = environment | storage.environment("two") | {"MICRO_PROJECTS_SHARED": str(home)}
-    told |= {"MICRO_PROJECTS_BASE_URL": "https://127.0.0.1", "MICRO_PROJECTS_TRUSTED_PROXIES": "1"}
-    told |= {"MICRO_PROJECTS_WORKERS": "1"}
-    made = [Host(told, tmp_path / name, clock.now()) for name in ("one", "other")]
+    variables = environment | storage.environment("two") | {"MICRO_PROJECTS_SHARED": str(home)}
+    variables |= {"MICRO_PROJECTS_BASE_URL": "https://127.0.0.1", "MICRO_PROJECTS_TRUSTED_PROXIES": "1"}
+    variables |= {"MICRO_PROJECTS_WORKERS": "1"}
+    machines = [Host(variables, tmp_path / name, clock.now()) for name in ("one", "other")]
     with ExitStack() as end:
         if network.possible():
             lan = end.enter_context(network.own())
             files = lan.brought_in(storage.server)
-            for host, address in zip(made, ("10.0.0.5", "10.0.0.6"), strict=True):
+            for host, address in zip(machines, ("10.0.0.5", "10.0.0.6"), strict=True):
                 host.move_to(lan, address)
                 host.environment["MICRO_PROJECTS_STORAGE_ENDPOINT"] = f"http://{files}"
-        yield made
-    for host in made:
-        said = host.log.read_text()[-4000:] if host.log.exists() else ""
-        request.node.add_report_section("teardown", host.log.parent.name, said)
+        yield machines
+    for host in machines:
+        log_tail = host.log.read_text()[-4000:] if host.log.exists() else ""
+        request.node.add_report_section("teardown", host.log.parent.name, log_tail)
 
 
 @pytest.fixture
@@ -186,19 +186,19 @@ def later(tmp_path: Path) -> Path:
 def test_nobody_is_refused_and_nothing_is_done_twice(
     inside: Flask, hosts: list[Host], later: Path, tmp_path: Path
 ) -> None:
-    one, other = hosts
+    first, other = hosts
     try:
-        one.start()
+        first.start()
         other.start()
         with proxy(tmp_path, *(host.address.removeprefix("http://") for host in hosts)) as behind:
             people = [Clicking(behind, [f"resident{n:02d}" for n in range(at, 60, 2)]) for at in (1, 2)]
             try:
-                _while_machines_come_and_go(one, other, later, lambda: [who.goes_on() for who in people])
+                _while_machines_come_and_go(first, other, later, lambda: [who.goes_on() for who in people])
             finally:
                 for who in people:
                     who.end()
     finally:
-        one.stop()
+        first.stop()
         other.stop()
     assert [who.refused for who in people] == [[], []]
     there = Counter(db.session.scalars(select(MatterTurn.text).where(MatterTurn.text.contains("盏灯不亮"))))
@@ -209,14 +209,14 @@ def test_nobody_is_refused_and_nothing_is_done_twice(
     assert list(log_findings(db.session())) == []
 
 
-def _while_machines_come_and_go(one: Host, other: Host, later: Path, go_on: Callable[[], object]) -> None:
+def _while_machines_come_and_go(first: Host, other: Host, later: Path, go_on: Callable[[], object]) -> None:
     """One dies and comes back newer, its migration runs beside the older one; that one ends as soon as it is ready."""
     go_on()
-    one.kill()
+    first.kill()
     _disclosed_and_signed()
     go_on()
-    one.release = later
-    one.start()
+    first.release = later
+    first.start()
     other.stop()
     go_on()
 

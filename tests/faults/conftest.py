@@ -42,10 +42,10 @@ def voting(story: Story) -> Story:
 @pytest.fixture
 def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """An open cycle, and a supervisor for every project."""
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder
 
 
 @pytest.fixture

@@ -33,11 +33,11 @@ class TestSigner:
     @pytest.fixture
     def database_url(self, databases: Databases, run_folder: Path, home: Path) -> str:
         """A founded district in a folder of mode 2770."""
-        made = databases.fresh("sqlite", "founded", partial(founded.fill, run_folder))
-        founded.copy_keys(run_folder, made, home)
+        url = databases.fresh("sqlite", "founded", partial(founded.fill, run_folder))
+        founded.copy_keys(run_folder, url, home)
         folder = home / "database"
         folder.mkdir()
-        shutil.copyfile(made.removeprefix("sqlite:///"), folder / "district.sqlite3")
+        shutil.copyfile(url.removeprefix("sqlite:///"), folder / "district.sqlite3")
         give(home, WEB)
         folder.chmod(0o2770)
         return f"sqlite:///{folder}/district.sqlite3"

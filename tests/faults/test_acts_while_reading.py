@@ -68,7 +68,7 @@ def test_doctor_takes_money_that_moves_while_it_looks_for_no_fault(works: Works,
     stamp(database_url)
     with meanwhile(works.born, at="posting.number, posting.act"):
         found = doctor.examine(works.app)
-    assert [one for one in found if one.check == "8 ledger"] == []
+    assert [finding for finding in found if finding.check == "8 ledger"] == []
 
 
 @pytest.mark.each_database
@@ -104,11 +104,11 @@ def test_doctor_names_a_memory_that_is_not_the_logs_and_leaves_the_keys_as_they_
     sign_due(works.app)
     last = signer.memory(log_queries.head(), folder)
     more = Checkpoint(last.origin, last.size + 1, last.root).text()
-    kept = {"old": old, "damaged": "?"}.get(memory) or note.sign(more, log_keys.signers(folder, code))
-    log_keys.keep(folder, code, kept)
+    signer_state = {"old": old, "damaged": "?"}.get(memory) or note.sign(more, log_keys.signers(folder, code))
+    log_keys.keep(folder, code, signer_state)
     (folder / "log.lock").unlink()  # as in a copy; one made under sudo would keep the signer out
     before = sorted(folder.iterdir())
-    assert ["does not remember" in one.what for one in signing_checks.signer()] == [True]
+    assert ["does not remember" in finding.what for finding in signing_checks.signer()] == [True]
     assert sorted(folder.iterdir()) == before
 
 
@@ -119,7 +119,7 @@ def two_photos(founded: Founded) -> list[str]:
         with begin_write() as now:
             files.attach_file(founded.actor("officer", now), ready, None, place.id, place.path, "公告栏", now)
     read_one_moment()
-    return [one.token for one in file_queries.named()]
+    return [file.token for file in file_queries.named()]
 
 
 def destroy(token: str) -> None:
@@ -134,7 +134,7 @@ def test_doctor_names_a_lost_file_but_none_that_is_destroyed_while_it_looks(insi
     lost, destroyed = two_photos(founded)
     storage.discard(lost)
     with meanwhile(lambda: destroy(destroyed), at="file.token"):
-        assert [lost in str(one) for one in file_checks.stored()] == [True]
+        assert [lost in str(finding) for finding in file_checks.stored()] == [True]
 
 
 def test_nor_one_that_is_destroyed_while_it_reads_the_others(inside, founded) -> None:

@@ -54,11 +54,11 @@ Say = Callable[..., None]
 def say(run_folder: Path) -> Say:
     """Tell the run's server something as its administrator; names take the places of ``{}``."""
 
-    def tell(statement: str, *names: str, database: str = "postgres") -> None:
+    def execute(statement: str, *names: str, database: str = "postgres") -> None:
         with postgres.connect(postgres.start(run_folder), database) as connection:
             connection.execute(sql.SQL(statement).format(*map(sql.Identifier, names)))
 
-    return tell
+    return execute
 
 
 class TestOddSettings:
@@ -67,9 +67,9 @@ class TestOddSettings:
     @pytest.fixture
     def database_url(self, databases: Databases, run_folder: Path, home: Path, way: Path, say: Say) -> str:
         """A founded district in it."""
-        made = databases.fresh("postgres", "founded", partial(founded.fill, run_folder))
-        founded.copy_keys(run_folder, made, home)
-        name = str(make_url(made).database)
+        url = databases.fresh("postgres", "founded", partial(founded.fill, run_folder))
+        founded.copy_keys(run_folder, url, home)
+        name = str(make_url(url).database)
         for setting, value in ODD.items():
             say(f"ALTER DATABASE {{}} SET {setting} = '{value}'", name)
         port = way.name.rpartition(".")[2]
@@ -88,7 +88,7 @@ class TestOddSettings:
                 order_actions.make_order(finance, place, [code], now)
 
         assert sorted(codes(at_once(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]
-        assert [one.amount for one in db.session.query(OrderedPayment)] == [Money.yuan(4_000)]
+        assert [payment.amount for payment in db.session.query(OrderedPayment)] == [Money.yuan(4_000)]
         assert db.session.scalar(text("SHOW synchronous_commit")) == "on"
         assert db.session.scalar(text("SHOW jit")) == "off"
         assert client.get("/c/FT-LH").status_code == 200
@@ -108,16 +108,16 @@ class TestOddSettings:
     ) -> None:
         for _ in range(10):
             db.session.scalar(select(Place.code).limit(1))
-        kept = db.session.scalar(
+        prepared_count = db.session.scalar(
             text("SELECT count(*) FROM pg_prepared_statements WHERE statement LIKE '%place%'")
         )
-        assert (kept > 0) is ("directly" in request.node.name)
+        assert (prepared_count > 0) is ("directly" in request.node.name)
 
     def test_a_connection_that_the_server_ended_just_now_is_not_used(self, inside: Flask, say: Say) -> None:
         assert db.session.scalar(select(Place.code).order_by(Place.id).limit(1)) == "QH"
-        own = db.session.scalar(text("SELECT pg_backend_pid()"))
+        pid = db.session.scalar(text("SELECT pg_backend_pid()"))
         db.session.rollback()
-        say(f"SELECT pg_terminate_backend({own}, 10000)")
+        say(f"SELECT pg_terminate_backend({pid}, 10000)")
         assert db.session.scalar(select(Place.code).order_by(Place.id).limit(1)) == "QH"
 
 

@@ -40,14 +40,14 @@ Work = Callable[[], Any]
 @pytest.fixture
 def hall(council: tuple[Council, Waiting]) -> Council:
     """A free motion, seconded, before 16 members."""
-    made, waiting = council
+    sitting, waiting = council
     waiting.due = False
-    made.convene("楼道", "停车")
-    made.open(16)
-    made.open_item(1)
-    made.move("main", "每周清理。")
-    made.second(1)
-    return made
+    sitting.convene("楼道", "停车")
+    sitting.open(16)
+    sitting.open_item(1)
+    sitting.move("main", "每周清理。")
+    sitting.second(1)
+    return sitting
 
 
 def taking(hall: Council, action: Callable[..., Any], by: str, *args: Any) -> Work:
@@ -91,10 +91,10 @@ def test_two_chairs_declare_while_votes_come_in(hall: Council, form: str) -> Non
     chairs = [taking(hall, vote_actions.declare, who) for who in ("moderator", "moderator2")]
     answers = at_once(hall.app, [*cast[:5], *chairs, *cast[5:]])
     assert refusals(answers).keys() <= {"not_voting"}
-    (said,) = [a for a in answers if isinstance(a, str)]
+    (result,) = [a for a in answers if isinstance(a, str)]
     arrived = [n for n, a in zip(late, answers[:5] + answers[7:], strict=True) if a is None]
     motion = hall.motion(1)
-    assert motion.state == said
+    assert motion.state == result
     ayes = 6 + sum(late[n] == "yes" for n in arrived)
     assert (motion.ayes, motion.noes) == (ayes, sum(late[n] == "no" for n in arrived))
     assert len(hall.hall.voted(motion)) == 6 + len(arrived)

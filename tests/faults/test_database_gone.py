@@ -128,16 +128,16 @@ def test_a_disk_that_is_full(app: Flask, resident: Client) -> None:
 
     limited = []
 
-    def no_more(connection: sqlite3.Connection, record: object) -> None:
+    def limit_page_count(connection: sqlite3.Connection, record: object) -> None:
         connection.execute(f"PRAGMA max_page_count = {pages}")
         limited.append(connection)
 
-    event.listen(engine, "connect", no_more)
+    event.listen(engine, "connect", limit_page_count)
     refused_in_words(resident)
     assert resident.get(NEW).status_code == 200  # reading goes on
-    event.remove(engine, "connect", no_more)
-    for one in limited:
-        one.execute("PRAGMA max_page_count = 1073741823")
+    event.remove(engine, "connect", limit_page_count)
+    for limited_connection in limited:
+        limited_connection.execute("PRAGMA max_page_count = 1073741823")
     heals(app, resident, before)
 
 

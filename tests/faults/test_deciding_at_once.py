@@ -172,11 +172,11 @@ def test_two_moderators_declare_one_vote(council: tuple[Council, Waiting]) -> No
 def d1(story: Story) -> tuple[Story, str, list[Subject]]:
     """Six proposals on notice D1, in the last instant of its period."""
     story.open_cycle()
-    made = [story.propose(f"提案{n}", 20_000) for n in range(6)]
-    notice = story.disclose("D1", made)
+    submitted = [story.propose(f"提案{n}", 20_000) for n in range(6)]
+    notice = story.disclose("D1", submitted)
     assert notice.ends_at is not None
     story.to(notice.ends_at - timedelta(microseconds=1))
-    return story, notice.code, [p.ref for p in made]
+    return story, notice.code, [p.ref for p in submitted]
 
 
 def test_an_objection_in_the_last_instant(d1: tuple[Story, str, list[Subject]]) -> None:
@@ -224,13 +224,13 @@ def test_a_letter_found_while_the_gate_opens(d1: tuple[Story, str, list[Subject]
 
     def enter(n: int) -> Callable[[], int]:
         def work() -> int:
-            said = Said(refs[n], "没有征求过意见", affected="住在三号楼")
+            submission = Said(refs[n], "没有征求过意见", affected="住在三号楼")
             found = notices.notice(code)
             with begin_write() as now:
-                made = objection_actions.enter_objection(
-                    worker, found, said, f"住户{n}", f"000{n}1234", box_on, now
+                new_objection = objection_actions.enter_objection(
+                    worker, found, submission, f"住户{n}", f"000{n}1234", box_on, now
                 )
-            return made.id
+            return new_objection.id
 
         return work
 

@@ -88,7 +88,9 @@ def test_each_thing_once_and_in_order(voted: Flask, clock: ManualClock) -> None:
     assert len({w.due_at for w in works}) > 1, "nothing was due at different times"
     assert {w.done_at for w in works} == {clock.now()}
     assert all(w.due_at <= w.done_at for w in works)
-    turn = {one: n for n, one in enumerate(claimed)}  # a claim that was rolled back gives way to the last
+    turn = {
+        job_key: n for n, job_key in enumerate(claimed)
+    }  # a claim that was rolled back gives way to the last
     as_done = [w.due_at for w in sorted(works, key=lambda w: turn[w.job, w.key])]
     assert as_done == sorted(as_done)
     assert tick(voted) == 0
@@ -141,13 +143,13 @@ def test_ticks_in_many_processes_do_nothing_twice(voted: Flask, clock: ManualClo
     before = clock.now()
     clock.forward(DOWN)
     counts = in_processes(voted, [[lambda: tick(voted)] * 2 for _ in range(3)])
-    assert [one for one in counts if not isinstance(one, int)] == [], "one of the ticks failed"
+    assert [result for result in counts if not isinstance(result, int)] == [], "one of the ticks failed"
     works = done_since(before)
     assert sum(counts) == len(works)
     closed = select(func.count()).select_from(JournalEntry).where(JournalEntry.act == "round.close")
     assert db.session.scalar(closed) == 1
     for kind in ("round.closed", "round.reconciled"):
-        told = select(func.count()).select_from(LogEntry).where(LogEntry.kind == kind)
-        assert db.session.scalar(told) == 1, kind
+        count_query = select(func.count()).select_from(LogEntry).where(LogEntry.kind == kind)
+        assert db.session.scalar(count_query) == 1, kind
     db.session.rollback()
     assert [str(finding) for finding in doctor.examine(voted)] == []

@@ -64,10 +64,10 @@ def database_url(databases: Databases, database_kind: str, run_folder: Path, hom
 @pytest.fixture
 def served(environment: dict[str, str], home: Path, run_folder: Path) -> Iterator[Served]:
     """The application as people reach it; whatever happens, its processes are gone afterwards."""
-    made = Served(environment, home / "serve.log", ballot.opened(run_folder))
-    made.start()
-    yield made
-    made.kill()
+    server = Served(environment, home / "serve.log", ballot.opened(run_folder))
+    server.start()
+    yield server
+    server.kill()
 
 
 @dataclass
@@ -204,9 +204,9 @@ def _ballots_are_there_once(voters: list[Voter]) -> None:
         entry = db.session.scalar(select(RollEntry.id).where(RollEntry.person_id == _person(voter)))
         assert entry is not None
         opened = sealing.unseal(key, sealed[entry])
-        says = set(record_content.opened(opened, round_.frozen_hash).ballot.projects)
+        stored_choices = set(record_content.opened(opened, round_.frozen_hash).ballot.projects)
         assert voter.acknowledged, f"{voter.login} was never answered"
-        assert says in [set(choices) for choices in voter.tried[voter.acknowledged[-1] :]], voter
+        assert stored_choices in [set(choices) for choices in voter.tried[voter.acknowledged[-1] :]], voter
 
 
 def _drafts_are_there_once(voters: list[Voter]) -> None:
@@ -218,10 +218,10 @@ def _drafts_are_there_once(voters: list[Voter]) -> None:
 
 def _journal_tells_each(voters: list[Voter]) -> None:
     query = select(JournalEntry.person_id, func.count()).where(JournalEntry.act == "ballot.cast")
-    told: dict[int | None, int] = defaultdict(int)
-    told |= {row[0]: row[1] for row in db.session.execute(query.group_by(JournalEntry.person_id))}
+    audit_counts: dict[int | None, int] = defaultdict(int)
+    audit_counts |= {row[0]: row[1] for row in db.session.execute(query.group_by(JournalEntry.person_id))}
     for voter in voters:
-        assert len(voter.acknowledged) <= told[_person(voter)] <= len(voter.tried), voter.login
+        assert len(voter.acknowledged) <= audit_counts[_person(voter)] <= len(voter.tried), voter.login
 
 
 def _counted_as_cast(app: Flask, clock: ManualClock, voters: list[Voter]) -> None:

@@ -71,7 +71,9 @@ class Running:
 
     def acknowledged(self) -> set[str]:
         """The acts that were said to be done."""
-        return {line for said in self.home.glob("p*.said") for line in said.read_text().splitlines()}
+        return {
+            line for output_file in self.home.glob("p*.said") for line in output_file.read_text().splitlines()
+        }
 
     def end(self) -> None:
         """All of them, whatever they do."""

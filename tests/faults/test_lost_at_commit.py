@@ -32,9 +32,9 @@ NEW = "/c/FT-LH/2026/proposals/new"
 @pytest.fixture
 def cable(way: Path) -> Iterator[Cable]:
     """The wire between the application and its database."""
-    made = Cable(way)
-    yield made
-    made.close()
+    proxy = Cable(way)
+    yield proxy
+    proxy.close()
 
 
 @pytest.fixture

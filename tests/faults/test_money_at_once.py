@@ -39,7 +39,7 @@ def test_one_payment_in_two_orders(bank: Bank) -> None:
             order_actions.make_order(finance, place, [code], now)
 
     assert sorted(codes(at_once(bank.app, [order] * 4))) == ["done", *["not_to_order"] * 3]
-    assert [one.amount for one in db.session.query(OrderedPayment)] == [Money.yuan(4_000)]
+    assert [payment.amount for payment in db.session.query(OrderedPayment)] == [Money.yuan(4_000)]
 
 
 def test_a_contribution_and_a_contract(works: Works) -> None:
@@ -49,7 +49,12 @@ def test_a_contribution_and_a_contract(works: Works) -> None:
     with begin_write() as now:
         terms = pledge_actions.Terms("organisation", "莲花商会", Money.yuan(2_000), "", "协议 1 号")
         pledge_actions.agree(works.as_("officer"), subject, terms, now)
-    finance, officer, words, parts = works.as_("finance"), works.as_("officer"), works.terms(), works.parts()
+    finance, officer, contract_terms, parts = (
+        works.as_("finance"),
+        works.as_("officer"),
+        works.terms(),
+        works.parts(),
+    )
 
     def contribute(reference: str) -> None:
         project = queries.project(works.code)
@@ -59,12 +64,12 @@ def test_a_contribution_and_a_contract(works: Works) -> None:
     def sign() -> None:
         project = queries.project(works.code)
         with begin_write() as now:
-            contract_actions.contract(officer, project, words, parts, now)
+            contract_actions.contract(officer, project, contract_terms, parts, now)
 
-    said = codes(at_once(works.app, [lambda: contribute("回单1"), sign, lambda: contribute("回单2")]))
-    arrived = said[::2].count("done")
-    assert said[1] == "done"
-    assert set(said[::2]) <= {"done", "contract_signed"}
+    outcomes = codes(at_once(works.app, [lambda: contribute("回单1"), sign, lambda: contribute("回单2")]))
+    arrived = outcomes[::2].count("done")
+    assert outcomes[1] == "done"
+    assert set(outcomes[::2]) <= {"done", "contract_signed"}
     held = ledger.balances(works.project.id)
     assert held["contracted"] == Money.yuan(16_000)
     assert held["committed"] == ZERO
@@ -99,9 +104,9 @@ def test_a_freeze_and_a_release(works: Works) -> None:
             payment_actions.release_payment(finance, project, request, now)
             order.append("released")
 
-    said = codes(at_once(works.app, [freeze, release, release]))
-    assert said[0] == "done"
-    assert said[1:].count("done") == order.count("released") == (order[0] == "released")
+    outcomes = codes(at_once(works.app, [freeze, release, release]))
+    assert outcomes[0] == "done"
+    assert outcomes[1:].count("done") == order.count("released") == (order[0] == "released")
     held = ledger.balance(works.project.id, "paid")
     assert held == (Money.yuan(4_000) if order[0] == "released" else ZERO)
     assert ledger.reconcile() == []

@@ -68,7 +68,7 @@ def test_a_played_year_is_there_whole_and_goes_on(
     head = log_queries.head()
     assert head is not None
     db.session.remove()
-    proved = {one.what: one for one in sqlite_to_postgresql.move(db.engine, new)}
+    proved = {proof.what: proof for proof in sqlite_to_postgresql.move(db.engine, new)}
     assert proved["journal"].many == rows
     assert proved["ledger: moved"].many == proved["posting"].many > 0
     assert proved[f"log {head.code}: root"].many == head.size
@@ -79,11 +79,11 @@ def test_a_played_year_is_there_whole_and_goes_on(
     assert [finding.check for finding in doctor.examine(inside)] == ["database"]
     db.session.remove()
 
-    there = create_app(replace(settings, database_url=new), clock)
-    with there.app_context():
-        assert [str(finding) for finding in doctor.examine(there)] == []
+    target_app = create_app(replace(settings, database_url=new), clock)
+    with target_app.app_context():
+        assert [str(finding) for finding in doctor.examine(target_app)] == []
         db.session.remove()
-        with browser(there) as signed_in:
+        with browser(target_app) as signed_in:
             Visitor(signed_in, "resident01").sign_in(PASSWORD)
         db.session.remove()
         db.engine.dispose()
@@ -104,9 +104,9 @@ def test_what_cannot_be_taken_over_leaves_everything_as_it_was(inside: Flask, ne
 def test_rows_that_name_nothing_are_found_before_anything_is_copied(inside: Flask, new: str) -> None:
     with closing(sqlite3.connect(db.engine.url.database)) as plain, plain:
         plain.execute("UPDATE roll_entry SET grid_id = 999999 WHERE id < 3")
-    said = "2 of the rows of roll_entry name a row of place that is not there"
-    assert Finding("references", said) in doctor.examine(inside)
-    with pytest.raises(Refused, check=lambda refused: refused.facts == {"what": said}):
+    message = "2 of the rows of roll_entry name a row of place that is not there"
+    assert Finding("references", message) in doctor.examine(inside)
+    with pytest.raises(Refused, check=lambda refused: refused.facts == {"what": message}):
         sqlite_to_postgresql.move(db.engine, new)
     assert migrations.is_empty(create_engine(new, poolclass=NullPool))
 

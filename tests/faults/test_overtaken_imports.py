@@ -99,8 +99,8 @@ def test_no_ballot_is_read_by_a_third_who_was_overtaken(
         try:
             with begin_write() as now:
                 entry_actions.enter_file(by, round_, good, now)
-        except Refused as no:
-            refused.append(no.refusal.code)
+        except Refused as error:
+            refused.append(error.refusal.code)
     assert (rows("paper_entry"), refused) == (entries, ["entered_by_two"] * (len(readers) - 1))
 
 

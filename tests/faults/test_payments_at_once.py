@@ -76,9 +76,11 @@ def test_a_verification_and_a_variation(works: Works) -> None:
     """A milestone is verified while money is taken out of it: what is then paid is never more than is left."""
     works.to_execution().delivered(2).inspected(2)
     with begin_write() as now:
-        one = queries.milestone(works.project.id, 2)
-        words = (Money.yuan(-1_500), 0, False, "少做一段")
-        variation_actions.propose_variation(works.as_("worker2"), works.project, one, *words, now)
+        target_milestone = queries.milestone(works.project.id, 2)
+        variation_args = (Money.yuan(-1_500), 0, False, "少做一段")
+        variation_actions.propose_variation(
+            works.as_("worker2"), works.project, target_milestone, *variation_args, now
+        )
     worker, officer = works.as_("worker1"), works.as_("officer")
 
     def verify() -> None:
@@ -106,14 +108,14 @@ def test_two_requests_for_the_same_money(works: Works) -> None:
     """Both are asked for at once, with two invoices: only one finds money left in the plan."""
     works.to_execution().verified(1)
     contractor = works.as_("contractor1")
-    firm = queries.contractor_of(contractor.id)
-    assert firm is not None
+    company = queries.contractor_of(contractor.id)
+    assert company is not None
 
     def ask(n: int) -> Callable[[], None]:
         def work() -> None:
             project = queries.project(works.code)
             milestone = queries.milestone(project.id, 1)
-            invoice = (firm.credit_code, f"{n}")
+            invoice = (company.credit_code, f"{n}")
             with begin_write() as now:
                 payment_actions.request_payment(
                     contractor, project, "milestone", milestone, Money.yuan(3_000), invoice, now

@@ -67,7 +67,7 @@ def emptied(settings: Settings, databases: Databases, database_kind: str, clock:
     """The same installation with an empty database."""
 
     @contextmanager
-    def made(**other: str) -> Iterator[Flask]:
+    def open_empty_app(**other: str) -> Iterator[Flask]:
         app = create_app(replace(settings, database_url=databases.bare(database_kind), **other), clock)
         with app.app_context():
             try:
@@ -76,7 +76,7 @@ def emptied(settings: Settings, databases: Databases, database_kind: str, clock:
                 db.session.remove()
                 db.engine.dispose()
 
-    return made
+    return open_empty_app
 
 
 @contextmanager
@@ -90,8 +90,8 @@ def room_for(size: int) -> Iterator[None]:
         resource.setrlimit(resource.RLIMIT_FSIZE, before)
 
 
-def run(environment: dict[str, str], *words: object) -> Result:
-    return CliRunner().invoke(cli, [str(word) for word in words], env=environment)
+def run(environment: dict[str, str], *args: object) -> Result:
+    return CliRunner().invoke(cli, [str(arg) for arg in args], env=environment)
 
 
 def another_machine(environment: dict[str, str], home: Path) -> dict[str, str]:
@@ -184,7 +184,7 @@ def test_a_back_up_restored_a_second_time_is_signed_again(copy, inside, emptied)
             begun = backup.restore(app, copy).code
             assert disclose(app)
             assert begun == code
-            assert [str(one) for one in doctor.examine(app) if one.check != "holidays"] == []
+            assert [str(finding) for finding in doctor.examine(app) if finding.check != "holidays"] == []
 
 
 @pytest.mark.each_database
@@ -217,35 +217,37 @@ def test_finance_is_told_to_ask_the_bank_before_anything_is_ordered_again(
     backup.back_up(inside, tmp_path / "copy")
     with emptied() as app:
         backup.restore(app, tmp_path / "copy")
-        told = db.session.scalars(select(Letter.person_id).where(Letter.url == "/c/FT-LH/bank")).all()
-        assert founded.actor("finance", clock.now()).id in told
+        recipient_ids = db.session.scalars(
+            select(Letter.person_id).where(Letter.url == "/c/FT-LH/bank")
+        ).all()
+        assert founded.actor("finance", clock.now()).id in recipient_ids
 
 
 def test_restore_and_doctor_say_that_the_key_of_personal_data_was_not_brought(
     copy, environment, settings, tmp_path
 ):
-    there = another_machine(environment, tmp_path / "new")
-    done = run(there, "restore", copy)
+    other_env = another_machine(environment, tmp_path / "new")
+    done = run(other_env, "restore", copy)
     assert (done.exit_code, "people-1.key" in done.output) == (0, True)
-    assert "people-1.key" in run(there, "doctor").output
+    assert "people-1.key" in run(other_env, "doctor").output
     (tmp_path / "new" / "keys" / "people-1.key").write_bytes((settings.keys / "people-1.key").read_bytes())
-    assert "people-1.key" not in run(there, "doctor").output
+    assert "people-1.key" not in run(other_env, "doctor").output
 
 
 def test_a_trial_is_told_that_serving_it_sends_messages_and_sends_none_itself(
     named, copy, environment, settings, tmp_path
 ):
-    there = another_machine(environment, tmp_path / "trial")
+    other_env = another_machine(environment, tmp_path / "trial")
     (tmp_path / "trial" / "keys").mkdir(parents=True, mode=0o700)
     shutil.copy(settings.keys / "people-1.key", tmp_path / "trial" / "keys")
     with socket.create_server(("127.0.0.1", 0)) as provider:
-        there["MICRO_PROJECTS_SMS_URL"] = f"http://127.0.0.1:{provider.getsockname()[1]}/"
-        done, examined = run(there, "restore", copy), run(there, "doctor", "--files", "--json")
+        other_env["MICRO_PROJECTS_SMS_URL"] = f"http://127.0.0.1:{provider.getsockname()[1]}/"
+        done, examined = run(other_env, "restore", copy), run(other_env, "doctor", "--files", "--json")
         provider.setblocking(False)
         with pytest.raises(BlockingIOError):
             provider.accept()
     assert (done.exit_code, "real messages (sms)" in done.output) == (0, True)
-    assert {one["check"] for one in json.loads(examined.stdout)} - {"holidays"} == {"10 signed"}
+    assert {finding["check"] for finding in json.loads(examined.stdout)} - {"holidays"} == {"10 signed"}
 
 
 @pytest.mark.logs_errors
@@ -276,7 +278,7 @@ def test_a_check_that_breaks_off_is_a_finding_beside_the_others(copy, inside, fo
         for name in ("张三", "张四"):  # doctor opens the names of those who share a telephone
             people.add_person(founded.actor("admin", now), name, now, phone="13900000001")
     inside.extensions["vault"] = Vault(bytes(32))
-    assert {"keys", "unchecked"} <= {one.check for one in doctor.examine(inside)}
+    assert {"keys", "unchecked"} <= {finding.check for finding in doctor.examine(inside)}
 
 
 def test_a_backup_of_an_older_schema_gets_what_an_upgrade_derives(
@@ -344,38 +346,38 @@ def test_a_district_that_lost_its_only_files_is_backed_up_as_ever(named, environ
 @pytest.mark.each_database
 def test_a_restore_keeps_the_whole_one_of_two_copies(named, copy, emptied, capsys):
     live = [storage.part(token, "document") for token in named]
-    whole = live[0].read_bytes()
-    (kept,) = copy.rglob(f"{named[0]}/document")
-    kept.write_bytes(whole + b"damaged")
+    original = live[0].read_bytes()
+    (backup_file,) = copy.rglob(f"{named[0]}/document")
+    backup_file.write_bytes(original + b"damaged")
     live[1].write_bytes(b"damaged")
     with emptied() as app:
         backup.restore(app, copy)
-    assert [one.read_bytes() for one in live] == [whole, whole]
-    assert str(kept) in capsys.readouterr().err
+    assert [path.read_bytes() for path in live] == [original, original]
+    assert str(backup_file) in capsys.readouterr().err
 
 
 def test_so_does_a_back_up_into_the_same_folder(named, copy, inside):
-    (kept,) = copy.rglob(f"{named[0]}/document")
-    whole = kept.read_bytes()
+    (backup_file,) = copy.rglob(f"{named[0]}/document")
+    original = backup_file.read_bytes()
     storage.part(named[0], "document").write_bytes(b"damaged")
     backup.back_up(inside, copy)
-    assert kept.read_bytes() == whole
+    assert backup_file.read_bytes() == original
 
 
 def test_a_part_without_a_hash_is_completed_and_never_cut(copy, inside, emptied):
     (token,) = storage.tokens()
-    (kept,) = copy.rglob("document")
-    kept.write_bytes(b"%P")
+    (backup_file,) = copy.rglob("document")
+    backup_file.write_bytes(b"%P")
     with emptied() as app:
         backup.restore(app, copy)
     assert storage.read(token, "document") == b"%PDF"
     backup.back_up(inside, copy)
-    assert kept.read_bytes() == b"%PDF"
+    assert backup_file.read_bytes() == b"%PDF"
 
 
 def test_a_restore_names_a_damaged_file_of_which_there_is_no_other_copy(named, copy, environment, tmp_path):
-    (kept,) = copy.rglob(f"{named[0]}/document")
-    kept.write_bytes(b"damaged")
+    (backup_file,) = copy.rglob(f"{named[0]}/document")
+    backup_file.write_bytes(b"damaged")
     done = run(another_machine(environment, tmp_path / "new"), "restore", copy)
     assert (done.exit_code, [token in done.stderr for token in named]) == (0, [True, False])
 

@@ -29,21 +29,23 @@ from support.accounts import WEB, account, give
 
 @pytest.mark.founded
 def test_an_upgrade_that_was_broken_off_is_finished_by_the_next_start(inside, settings, founded, clock):
-    def say(statement) -> None:
+    def execute(statement) -> None:
         db.session.execute(statement)
         db.session.commit()
 
     Story(inside, clock, founded).begin().submitted()
-    say(delete(SimilarTerm))
+    execute(delete(SimilarTerm))
     ballot.stamp(settings.database_url)
     migrations.downgrade(db.engine, "0038")
-    say(text("CREATE TRIGGER no_room BEFORE INSERT ON similar_term BEGIN SELECT RAISE(ABORT, 'full'); END"))
+    execute(
+        text("CREATE TRIGGER no_room BEFORE INSERT ON similar_term BEGIN SELECT RAISE(ABORT, 'full'); END")
+    )
     with pytest.raises(DBAPIError, match="full"):
         startup.migrate()
-    say(text("DROP TRIGGER no_room"))
+    execute(text("DROP TRIGGER no_room"))
     startup.migrate()
     assert db.session.query(SimilarTerm).count() > 0
-    say(delete(SimilarTerm))
+    execute(delete(SimilarTerm))
     startup.migrate()
     assert db.session.query(SimilarTerm).count() == 0, "a usual start derives nothing"
 
@@ -75,27 +77,30 @@ def test_production_has_no_demo(environment: dict[str, str]) -> None:
 def test_a_further_machine_needs_no_data_folder_yet(environment, home, tmp_path):
     ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
     (home / "keys").mkdir(mode=0o700)
-    there = environment | {"MICRO_PROJECTS_SHARED": str(home), "MICRO_PROJECTS_HOME": str(tmp_path / "new")}
-    assert "findings" in CliRunner().invoke(cli, ["doctor"], env=there).output
-    assert CliRunner().invoke(cli, ["init"], env=there).exit_code == 0
+    other_env = environment | {
+        "MICRO_PROJECTS_SHARED": str(home),
+        "MICRO_PROJECTS_HOME": str(tmp_path / "new"),
+    }
+    assert "findings" in CliRunner().invoke(cli, ["doctor"], env=other_env).output
+    assert CliRunner().invoke(cli, ["init"], env=other_env).exit_code == 0
     assert (tmp_path / "new").is_dir()
 
 
 @pytest.mark.postgres
 def test_doctor_names_a_folder_of_another_account(inside: Flask, settings: Settings, home: Path) -> None:
-    def named() -> list[str]:
+    def list_unwritable_findings() -> list[str]:
         with account(WEB):
-            return [one.what for one in doctor.examine(inside) if "may not write" in one.what]
+            return [finding.what for finding in doctor.examine(inside) if "may not write" in finding.what]
 
     ballot.stamp(settings.database_url)
     doctor.examine(inside)  # all is loaded
     give(home, WEB)
-    assert named() == []
+    assert list_unwritable_findings() == []
     files = home / "restored by root"
     files.mkdir()
     inside.extensions["settings"] = replace(settings, storage_url=str(files))
-    (said,) = named()
-    assert str(files) in said
+    (message,) = list_unwritable_findings()
+    assert str(files) in message
 
 
 @pytest.mark.postgres
@@ -109,30 +114,30 @@ def test_doctor_names_keys_that_a_command_with_sudo_made(
     folder.mkdir(mode=0o700)
     key.touch(mode=0o600)
     with account(WEB):
-        said = " ".join(one.what for one in doctor.examine(inside) if one.check == "keys")
-    assert (str(folder) in said, str(key) in said) == (True, True)
+        messages = " ".join(finding.what for finding in doctor.examine(inside) if finding.check == "keys")
+    assert (str(folder) in messages, str(key) in messages) == (True, True)
 
 
 @pytest.mark.parametrize("command", ["init", "doctor"])
 def test_a_damaged_database_file_is_one_line(environment, tmp_path, command):
     file = tmp_path / "damaged.sqlite3"
     file.write_bytes(b"x" * 9000)
-    said = CliRunner().invoke(
+    result = CliRunner().invoke(
         cli, [command], env=environment | {"MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{file}"}
     )
-    (line,) = said.output.splitlines()
-    assert (said.exit_code, "not a database" in line) == (1, True)
+    (line,) = result.output.splitlines()
+    assert (result.exit_code, "not a database" in line) == (1, True)
 
 
 def test_a_machine_that_only_migrates_need_not_write_to_its_data_folder(environment, tmp_path):
     (tmp_path / "no folder").touch()
-    there = environment | {
+    other_env = environment | {
         "MICRO_PROJECTS_HOME": str(tmp_path / "no folder" / "home"),
         "MICRO_PROJECTS_SHARED": str(tmp_path),
         "MICRO_PROJECTS_DATABASE_URL": f"sqlite:///{tmp_path}/district.sqlite3",
     }
     (tmp_path / "keys").mkdir(mode=0o700)
-    assert CliRunner().invoke(cli, ["init"], env=there).exit_code == 0
+    assert CliRunner().invoke(cli, ["init"], env=other_env).exit_code == 0
 
 
 def test_acts_wait_in_their_queue_while_a_sqlite_database_is_migrated(inside, settings):

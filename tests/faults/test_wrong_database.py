@@ -93,8 +93,8 @@ def test_an_older_copy_destroys_nothing_until_the_district_goes_on_from_it(
         tick(app)
         tick(app)
         assert [path.exists() for path in held] == [True] * 3
-        said = sorted(line.split()[0] for line in caplog.messages if "micro-projects doctor" in line)
-        assert said == ["files.sweep", "procurement.key", "secret_vote.key"], "each once"
+        warning_jobs = sorted(line.split()[0] for line in caplog.messages if "micro-projects doctor" in line)
+        assert warning_jobs == ["files.sweep", "procurement.key", "secret_vote.key"], "each once"
         succession.after_restore(settings.keys, settings.base_url)
     with started(older, clock) as app:
         tick(app)
@@ -114,13 +114,13 @@ def test_a_restore_of_too_old_a_back_up_leaves_the_newer_files_and_says_so(
     newer = old_file()
     sign_another(inside)
     url = databases.bare(database_kind)
-    there = environment | {"MICRO_PROJECTS_DATABASE_URL": url}
-    done = CliRunner().invoke(cli, ["restore", str(tmp_path / "copy")], env=there)
+    env = environment | {"MICRO_PROJECTS_DATABASE_URL": url}
+    result = CliRunner().invoke(cli, ["restore", str(tmp_path / "copy")], env=env)
     with started(replace(settings, database_url=url), ManualClock(datetime.now(UTC))) as app:
         tick(app)
     assert newer.exists()
-    assert done.exit_code == 0, done.output
-    assert done.stderr.startswith("1 stored files are not in this back-up")
+    assert result.exit_code == 0, result.output
+    assert result.stderr.startswith("1 stored files are not in this back-up")
 
 
 def test_a_trial_without_the_signers_memory_leaves_the_districts_files(inside, settings, clock, tmp_path):
@@ -147,10 +147,10 @@ def test_the_demo_is_not_put_into_a_districts_data_folder(environment, settings,
     with started(settings, clock):
         startup.note_served()
     before = {path: path.read_bytes() for path in settings.keys.iterdir()}
-    told = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1"}
-    there = environment | {f"MICRO_PROJECTS_{name}": value for name, value in told.items()}
+    overrides = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1"}
+    env = environment | {f"MICRO_PROJECTS_{name}": value for name, value in overrides.items()}
     for _ in range(2):
-        stopped = CliRunner().invoke(cli, ["demo"], env=there)
+        stopped = CliRunner().invoke(cli, ["demo"], env=env)
         assert {path: path.read_bytes() for path in settings.keys.iterdir() if path.is_file()} == before
         assert (stopped.exit_code, "MICRO_PROJECTS_HOME" in stopped.output) == (2, True)
 
@@ -160,7 +160,7 @@ def test_a_demo_of_the_first_release_begins_anew_once_its_database_is_deleted(
 ):
     """It left keys of its log, and no mark."""
     assert list(settings.keys.glob("log-*.key"))
-    told = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1", "CLOCK": ""}
-    there = environment | {f"MICRO_PROJECTS_{name}": value for name, value in told.items()}
-    assert CliRunner().invoke(cli, ["demo"], env=there).exit_code == 0
+    overrides = {"DATABASE_URL": f"sqlite:///{tmp_path}/none.sqlite3", "DEMO": "1", "CLOCK": ""}
+    env = environment | {f"MICRO_PROJECTS_{name}": value for name, value in overrides.items()}
+    assert CliRunner().invoke(cli, ["demo"], env=env).exit_code == 0
     assert list(settings.keys.glob("aside-1/log-*.key"))

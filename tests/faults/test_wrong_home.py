@@ -23,8 +23,8 @@ from support import ballot
 pytestmark = pytest.mark.founded
 
 
-def run(environment: dict[str, str], *words: object) -> Result:
-    return CliRunner().invoke(attach(), [str(word) for word in words], env=environment)
+def run(environment: dict[str, str], *args: object) -> Result:
+    return CliRunner().invoke(attach(), [str(arg) for arg in args], env=environment)
 
 
 @pytest.fixture
@@ -48,19 +48,21 @@ def test_nobody_is_registered_a_second_time_under_another_key(environment, misty
     assert run(environment, *bring).exit_code == 0
     before = db.session.query(Person).count()
     db.session.rollback()
-    done = [run(mistyped, *bring) for _ in range(2)]
+    results = [run(mistyped, *bring) for _ in range(2)]
     assert db.session.query(Person).count() == before
-    assert [(one.exit_code, "MICRO_PROJECTS_HOME" in one.output) for one in done] == [(2, True)] * 2
+    assert [(result.exit_code, "MICRO_PROJECTS_HOME" in result.output) for result in results] == [
+        (2, True)
+    ] * 2
 
 
 def test_nothing_is_served_from_it_and_no_other_command_brings_people(mistyped, bring, tmp_path):
-    for words in (
+    for args in (
         ["found", bring[-1], "--yes"],
         ["roll", "import", bring[-1], "--community", "FT-LH"],
         ["people", "slips", "FT-LH", tmp_path / "slips.pdf"],
         ["serve"],
     ):
-        stopped = run(mistyped, *words)
+        stopped = run(mistyped, *args)
         assert (stopped.exit_code, len(stopped.output.splitlines())) == (2, 1)
         assert "MICRO_PROJECTS_HOME" in stopped.output
 
@@ -91,9 +93,9 @@ def test_whoever_watches_another_server_reads_in_one_line_why_it_is_not_ready(mi
     away = {"MICRO_PROJECTS_DATABASE_URL": url.format(tmp_path)} if url else {}
     app = create_app(from_environment(mistyped | away))
     startup.guard_pages(app)
-    said = app.test_client().get("/readyz")
-    assert (said.status_code, said.mimetype) == (503, "text/plain")
-    assert said.text.startswith(f"not ready: {why}")
+    response = app.test_client().get("/readyz")
+    assert (response.status_code, response.mimetype) == (503, "text/plain")
+    assert response.text.startswith(f"not ready: {why}")
     with app.app_context():
         db.engine.dispose()
 

@@ -54,8 +54,8 @@ class Town:
         """Sign what is new, and let doctor look."""
         sign_due(self.app)
         with self.app.app_context():
-            found = doctor.examine(self.app)
-        assert not found, (name, found)
+            findings = doctor.examine(self.app)
+        assert not findings, (name, findings)
         sys.stdout.write(f"{self.clock.at.astimezone(ZONE):%Y-%m-%d %H:%M} {name}\n")
 
     def go(self, at: datetime) -> None:
@@ -77,18 +77,20 @@ class Town:
 
     def activate(self) -> None:
         """Everybody with a slip opens their account and chooses a password."""
-        for one in self.told["slips"]:
+        for slip in self.told["slips"]:
             walker = Walker(self.app, self.base)
-            page = walker.submit("/activate", code=one["code"])
-            done = walker.submit(page, login=one["login"], password=PASSWORD)
+            page = walker.submit("/activate", code=slip["code"])
+            done = walker.submit(page, login=slip["login"], password=PASSWORD)
             assert done.path == "/activate/done", done.text[-2000:]
-            self.people[one["login"]] = walker
+            self.people[slip["login"]] = walker
 
     def register(self) -> None:
         """Residents register from the home page; a worker confirms each, and their code opens the account."""
-        for n, one in enumerate(self.told["residents"]):
+        for n, resident in enumerate(self.told["residents"]):
             walker = Walker(self.app, self.base)
-            page = walker.submit("/register", name=one["name"], national_id=one["number"], phone=one["phone"])
+            page = walker.submit(
+                "/register", name=resident["name"], national_id=resident["number"], phone=resident["phone"]
+            )
             page = walker.submit(page, "/address", place=self.place, household="1-101")
             code = re.findall(r'big-code"[^>]*>([^<]+)<', page.text)[0]
             worker, waiting = self.people["worker"], f"/c/{self.place}/requests"
@@ -141,10 +143,10 @@ class Town:
         self.go(self.clock.at + timedelta(minutes=10))
         worker.submit(f"{path}/report", files=_photo("photo"), board="公告栏", photo_alt="公告栏上的公示")
         with self.app.app_context():
-            one = notices.notice(code)
-            assert one.ends_at is not None
-            assert one.gate_confirmed_at is not None
-            ends, opens = one.ends_at, one.gate_confirmed_at
+            notice = notices.notice(code)
+            assert notice.ends_at is not None
+            assert notice.gate_confirmed_at is not None
+            ends, opens = notice.ends_at, notice.gate_confirmed_at
         self.go(ends + timedelta(hours=9))
         worker.submit(path, "/letter-box")
         self.go(opens + timedelta(minutes=1))
@@ -153,10 +155,10 @@ class Town:
         """Residents propose, others second, the office screens."""
         codes = []
         for n, (title, kind, price) in enumerate(IDEAS):
-            said = {"title": title, "kind": kind, "estimate": str(price), "go_on": "1"}
-            said |= {"problem": f"{title}：现在老人和孩子不方便。", "wish": f"{title}，让大家用得上。"}
-            said |= {"location": "第1网格三号楼前", "beneficiaries": "三号楼住户"}
-            page = self.people[f"resident{n}"].submit(f"{base}/proposals/new", **said)
+            fields = {"title": title, "kind": kind, "estimate": str(price), "go_on": "1"}
+            fields |= {"problem": f"{title}：现在老人和孩子不方便。", "wish": f"{title}，让大家用得上。"}
+            fields |= {"location": "第1网格三号楼前", "beneficiaries": "三号楼住户"}
+            page = self.people[f"resident{n}"].submit(f"{base}/proposals/new", **fields)
             code = self.people[f"resident{n}"].submit(page, "/submit").path.split("/")[2]
             for k in range(5):
                 self.people[f"resident{n + k + 1}"].submit(f"/proposals/{code}", "/second")
@@ -244,9 +246,9 @@ def _form(page: Page, part: str, end: str) -> str:
 
 
 def _photo(name: str) -> dict[str, tuple[str, bytes, str]]:
-    kept = BytesIO()
-    Image.effect_noise((640, 480), 60).convert("RGB").save(kept, "JPEG")
-    return {name: ("photo.jpg", kept.getvalue(), "image/jpeg")}
+    buffer = BytesIO()
+    Image.effect_noise((640, 480), 60).convert("RGB").save(buffer, "JPEG")
+    return {name: ("photo.jpg", buffer.getvalue(), "image/jpeg")}
 
 
 def _state(code: str) -> str:

@@ -45,7 +45,11 @@ def test_who_was_dismissed_is_not_appointed_again(inside, clock, founded, term, 
     person = people.person_with("national_id", counter.NUMBER)
     visits.days(10)
     assert "1 个任职和席位已经登记过" in bring(visits, term)
-    held = next(one for one in people.terms_in(founded.subdistrict, clock.now()) if one.name == counter.NAME)
+    held = next(
+        holding
+        for holding in people.terms_in(founded.subdistrict, clock.now())
+        if holding.name == counter.NAME
+    )
     visits.sends("admin", "/people/FT/end", **{"ending-holding": held.id, "ending-on": ends})
     visits.days(10)
     assert "王秀兰在福田坊街道担任“财务”的任期已经结束" in bring(visits, term)
@@ -68,22 +72,22 @@ def test_a_longer_term_is_named_and_not_counted_as_there(inside, clock, founded,
 @pytest.mark.parametrize(("row", "taken"), [("its own", True), ("every grid", True), ("a new grid", False)])
 def test_a_community_has_the_address_that_a_later_workbook_gives_it(inside, clock, founded, row, taken):
     visits, phone = Visits(inside, clock), places.place("FT-LH").phone
-    every = [grid.name for grid in places.grids(founded.community)]
-    grids = {"its own": [""], "every grid": every, "a new grid": ["第99网格"]}[row]
+    grid_names = [grid.name for grid in places.grids(founded.community)]
+    grids = {"its own": [""], "every grid": grid_names, "a new grid": ["第99网格"]}[row]
     rows = [("福田坊街道", "莲花社区", grid, "新洲路 99 号") for grid in grids]
     file = workbook({"辖区": [("街道", "社区", "网格", "地址"), *rows]})
 
-    def looked_at() -> str:
+    def preview_import() -> str:
         return visits.sends("admin", "/people/add", 200, file=(BytesIO(file), "a.xlsx"))
 
-    page = looked_at()
+    page = preview_import()
     assert ("莲花社区：新洲路 99 号" in page) == taken  # a new grid's own address is not its community's
     visits.sends(
         "admin", "/people/add/confirm", token=re.search(r'name="token"[^>]*value="([^"]+)"', page)[1]
     )
     home = visits.sees("", "/c/FT-LH")
     assert ("新洲路 99 号" in home, phone in home) == (taken, True)
-    assert "没有需要添加的" in looked_at()
+    assert "没有需要添加的" in preview_import()
 
 
 def test_an_administrator_who_comes_later_begins_on_their_day_and_can_be_renewed(inside, clock, founded):
@@ -145,10 +149,10 @@ def test_a_seat_keeps_what_it_speaks_for_and_the_preview_says_so(inside, clock, 
 
 
 def test_a_number_that_is_known_under_another_name_is_pointed_out(inside, clock, founded):
-    visits, said = Visits(inside, clock), "王秀蘭的证件号码登记的是另一个姓名"
+    visits, warning = Visits(inside, clock), "王秀蘭的证件号码登记的是另一个姓名"
     bring(visits, "长期")
     assert "另一个姓名" not in bring(visits, "长期")
-    assert said in seating(visits, "第30席", "长期", 证件号码=counter.NUMBER, 姓名="王秀蘭")
+    assert warning in seating(visits, "第30席", "长期", 证件号码=counter.NUMBER, 姓名="王秀蘭")
 
 
 def test_under_quite_another_name_it_gets_no_office(inside, clock, founded):
@@ -194,9 +198,9 @@ def test_a_grid_is_not_made_twice_under_another_way_of_counting(inside, clock, f
 
 def test_a_number_that_a_later_workbook_gives_is_kept(inside, clock, founded):
     with begin_write() as at:
-        known = add_person(CLOCK_ACTOR, counter.NAME, at, phone=counter.PHONE).id
+        person_id = add_person(CLOCK_ACTOR, counter.NAME, at, phone=counter.PHONE).id
     bring(Visits(inside, clock), "长期")
-    assert people.person_with("national_id", counter.NUMBER) == known
+    assert people.person_with("national_id", counter.NUMBER) == person_id
 
 
 def test_grids_are_offered_as_the_office_listed_them(inside, clock, founded):

@@ -67,10 +67,10 @@ def test_a_table_that_was_only_shown_counts_for_no_limit(inside: Flask, admin: C
 def test_the_release_before_can_still_add_an_edition(inside: Flask, founded: Founded) -> None:
     with begin_write() as now:
         before = import_calendar(CLOCK_ACTOR, [], now).id
-        theirs = CalendarVersion(made_at=now, zone="Asia/Shanghai")  # numbered by the database
-        db.session.add(theirs)
+        legacy_version = CalendarVersion(made_at=now, zone="Asia/Shanghai")  # numbered by the database
+        db.session.add(legacy_version)
         db.session.flush()
-        assert theirs.id > before
+        assert legacy_version.id > before
 
 
 def test_a_whole_year_takes_the_other_days_away(inside: Flask, admin: Client) -> None:
@@ -96,27 +96,27 @@ def test_faults_and_unknown_columns_are_said(inside: Flask, admin: Client) -> No
     wrong = bring(admin, "日期,上班,来源\n2026-10-08,也许,通知\n2026-10-08,放假,通知\n")
     assert wrong.status_code == 422
     assert "第 2 行" in wrong.text
-    asked = bring(admin, "哪一天,上班,来源\n2026-10-08,放假,通知\n")
-    assert "把“哪一天”读作“日期”" in asked.text
-    assert "这些列是什么" in asked.text
-    token = asked.text.partition('name="token" value="')[2].partition('"')[0]
-    told = {"token": token, "heading": "哪一天", "column": "date"}
-    assert "2026年10月8日" in admin.post("/people/holidays/table", data=told).text
+    preview = bring(admin, "哪一天,上班,来源\n2026-10-08,放假,通知\n")
+    assert "把“哪一天”读作“日期”" in preview.text
+    assert "这些列是什么" in preview.text
+    token = preview.text.partition('name="token" value="')[2].partition('"')[0]
+    mapping = {"token": token, "heading": "哪一天", "column": "date"}
+    assert "2026年10月8日" in admin.post("/people/holidays/table", data=mapping).text
     admin.confirms = True
-    assert admin.post("/people/holidays/table", data=told).headers["Location"] == "/desk"
+    assert admin.post("/people/holidays/table", data=mapping).headers["Location"] == "/desk"
     assert special() == before | {date(2026, 10, 8): False}
 
 
 def test_columns_can_be_told_anew_and_whole_years_stay_whole(inside: Flask, admin: Client) -> None:
     admin.confirms = False
 
-    def asking(page: Any) -> str:
+    def extract_mapping_form(page: Any) -> str:
         return page.text.partition("在这里调整读法")[2].partition("</form>")[0]
 
-    first = asking(bring(admin, "哪一天,上班,来源\n2026-10-08,放假,通知\n", whole="y"))
+    first = extract_mapping_form(bring(admin, "哪一天,上班,来源\n2026-10-08,放假,通知\n", whole="y"))
     token = first.partition('name="token" value="')[2].partition('"')[0]
-    told = {"token": token, "heading": "哪一天", "column": "date", "whole": "1"}
-    again = asking(admin.post("/people/holidays/table", data=told))
+    mapping = {"token": token, "heading": "哪一天", "column": "date", "whole": "1"}
+    again = extract_mapping_form(admin.post("/people/holidays/table", data=mapping))
     assert 'name="whole"' in first
     assert 'name="whole"' in again
     assert token in again

@@ -67,12 +67,12 @@ def test_from_the_wheel_to_the_first_vote(
     assert "40 residents" in installed.run("roll", "import", "roll.xlsx", "--community", "莲花社区")
     installed.run("people", "slips", "青禾区", "slips.pdf")
     installed.run("doctor")
-    told: dict[str, Any] = {
+    scenario: dict[str, Any] = {
         "at": AT,
         "slips": slips(tmp_path / "slips.pdf"),
         "residents": first_day.newcomers(12),
     }
-    (tmp_path / "told.json").write_text(json.dumps(told))
+    (tmp_path / "told.json").write_text(json.dumps(scenario))
     played = subprocess.run(
         [program.with_name("python"), ROOT / "tests" / "founding" / "first_vote.py", "FTF-LH", "told.json"],
         cwd=tmp_path,

@@ -48,8 +48,8 @@ def count(table: type) -> int:
 @pytest.mark.each_database
 @pytest.mark.fast
 def test_everything_in_one_act(inside: Flask) -> None:
-    made = found()
-    administrator = people.actor(made.administrator, now())
+    created = found()
+    administrator = people.actor(created.administrator, now())
     assert administrator is not None
     assert administrator.roles == {"admin"}
     assert (count(Place), count(CouncilMember), count(Person)) == (10, 9, 20)
@@ -70,10 +70,10 @@ def test_a_large_one_begins_with_its_administrator_and_is_carried_on(inside: Fla
     first, rest = plan().begun(date(2026, 3, 2), at_once=10)
     assert (len(first.places), len(first.offices), len(first.members)) == (1, 1, 0)
     with begin_write() as at:
-        made = actions.found(first, at)
-    actions.add_rest(next(rest.in_turns()), made.administrator)  # and then the process died
+        created = actions.found(first, at)
+    actions.add_rest(next(rest.in_turns()), created.administrator)  # and then the process died
     assert 1 < count(Place) < 10
-    actions.add_rest(plan(), made.administrator)
+    actions.add_rest(plan(), created.administrator)
     assert (count(Place), count(CouncilMember), count(Person)) == (10, 9, 20)
     assert plan().begun(date(2026, 3, 2))[0] == plan()
 
@@ -97,15 +97,15 @@ def test_a_council_and_a_community_come_later(inside: Flask) -> None:
         "辖区": [("街道", "社区", "网格"), ("河湾街道", "芦苇社区", "")],
         "议事会": council("芦苇社区", 21, 200),
     }
-    plan, there = queries.planned(read_workbook(workbook(more)), now())
+    plan, existing_count = queries.planned(read_workbook(workbook(more)), now())
     assert "没有写任期" in plan.faults[0].why
-    plan, there = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
-    assert (len(plan.places), len(plan.members), there) == (1, 21, 0)
+    plan, existing_count = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
+    assert (len(plan.places), len(plan.members), existing_count) == (1, 21, 0)
     assert [len(part.members) for part in plan.in_turns()] == [0, *[1] * 21]
     actions.add_in_turns(plan, partial(actions.add_for, CLOCK_ACTOR))
     assert places.named("芦苇社区").code == "HW-LW"
-    plan, there = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
-    assert (len(plan.places), len(plan.members), there) == (0, 0, 21)
+    plan, existing_count = queries.planned(read_workbook(workbook(more)), now(), term=TERM)
+    assert (len(plan.places), len(plan.members), existing_count) == (0, 0, 21)
     with pytest.raises(Refused) as refused, begin_write() as at:
         actions.add_for(CLOCK_ACTOR, plan, at)
     assert refused.value.refusal.code == "nothing_new"
@@ -201,14 +201,14 @@ class TestPages:
 
     def test_typed_in(self, client: Client, app: Flask) -> None:
         self.opened(client, app)
-        said = {
+        fields = {
             "district": "青禾区",
             "subdistrict": "河湾街道",
             "community": "柳荫社区",
             "grids": "第1网格\n第2网格",
         }
-        said |= {"name": "张莲", "phone": "13800000001"}
-        page = client.post("/start/typed", data={f"typed-{name}": value for name, value in said.items()})
+        fields |= {"name": "张莲", "phone": "13800000001"}
+        page = client.post("/start/typed", data={f"typed-{name}": value for name, value in fields.items()})
         token = self.token(page.get_data(as_text=True))
         sent = {"token": token, "login": "admin", "password": self.PASSWORD}
         assert client.post("/start/found", data=sent).headers["Location"] == "/desk"
@@ -221,12 +221,12 @@ class TestPages:
         page = self.bring(client, workbook({"辖区": PLACES, "人员": rows, "议事会": council()}))
         assert "把“干什么”读作“职务”" in page
         assert '<input type="hidden" name="heading" value="干什么">' in page
-        said = {"token": self.token(page), "heading": "干什么", "column": "role"}
-        page = client.post("/start/check", data=said).get_data(as_text=True)
+        fields = {"token": self.token(page), "heading": "干什么", "column": "role"}
+        page = client.post("/start/check", data=fields).get_data(as_text=True)
         assert "将要建立青禾区" in page
         assert "“社工”算作“社区工作者”" in page
-        said |= {"login": "admin", "password": self.PASSWORD}
-        assert client.post("/start/found", data=said).headers["Location"] == "/desk"
+        fields |= {"login": "admin", "password": self.PASSWORD}
+        assert client.post("/start/found", data=fields).headers["Location"] == "/desk"
 
     def test_rows_are_pasted(self, client: Client, app: Flask) -> None:
         self.opened(client, app)
@@ -249,10 +249,10 @@ def test_the_administrators_desk_lists_what_is_left(client: Client, app: Flask) 
     pages.opened(client, app)
     token = pages.token(pages.bring(client, office_workbook()))
     client.post("/start/found", data={"token": token, "login": "admin", "password": pages.PASSWORD})
-    desk = client.get("/desk").get_data(as_text=True)
-    assert [desk.index(said) for said in ("19位任职的人还没有账号", "导入莲花社区的居民名册")] == sorted(
-        [desk.index(said) for said in ("19位任职的人还没有账号", "导入莲花社区的居民名册")]
-    )
+    tasks_page = client.get("/desk").get_data(as_text=True)
+    assert [
+        tasks_page.index(text) for text in ("19位任职的人还没有账号", "导入莲花社区的居民名册")
+    ] == sorted([tasks_page.index(text) for text in ("19位任职的人还没有账号", "导入莲花社区的居民名册")])
     with app.app_context():
         before = places.calendar().version
     brought = client.post("/people/holidays", data={"year": "2026", "text": NOTICE})
@@ -262,16 +262,16 @@ def test_the_administrators_desk_lists_what_is_left(client: Client, app: Flask) 
 
 
 def test_the_code_of_the_first_page_opens_it_on_every_machine(app: Flask, settings, tmp_path) -> None:
-    def on(machine: str) -> None:
+    def switch_to_machine(machine: str) -> None:
         (tmp_path / machine).mkdir()
         app.extensions["settings"] = replace(settings, home=tmp_path / machine, shared=str(settings.home))
 
     with app.test_request_context():
-        on("one")
+        switch_to_machine("one")
         code = opening.new_code()
-        on("other")
+        switch_to_machine("other")
         opening.typed(code, "127.0.0.1")
-        on("third")
+        switch_to_machine("third")
         assert opening.is_open()
 
 
@@ -280,7 +280,7 @@ def test_the_code_of_the_first_page_opens_it_on_every_machine(app: Flask, settin
 def test_the_founding_workbook_does_not_bring_a_dismissed_administrator_back(
     inside, clock, dismissed
 ) -> None:
-    def planned(term: str) -> Plan:
+    def build_plan(term: str) -> Plan:
         head = ("姓名", "手机", "职务", "所在单位", "任期")
         rows = [
             ("周明", "13500000001", "管理员", "青禾区", term),
@@ -289,17 +289,20 @@ def test_the_founding_workbook_does_not_bring_a_dismissed_administrator_back(
         book = workbook({"辖区": PLACES, "工作人员": [head, *rows]}, {"辖区": "A1:D1"})
         return queries.planned(read_workbook(book), now())[0]
 
-    first = planned("2026.4.1-2026.12.31")
+    first = build_plan("2026.4.1-2026.12.31")
     with begin_write() as at:
-        made = actions.found(first, at)
+        created = actions.found(first, at)
     if not dismissed:
         clock.forward(timedelta(days=400))
-        assert len(planned("2027.1.1-2027.12.31").offices) == 1
+        assert len(build_plan("2027.1.1-2027.12.31").offices) == 1
         return
     with begin_write() as at:
-        by, term = people.actor(made.administrator, at), people.holdings(made.administrator, at)[0]
-        people_actions.end_role(by, made.district, people.holding(term.id), date(2026, 3, 20), at)
+        by, term = people.actor(created.administrator, at), people.holdings(created.administrator, at)[0]
+        people_actions.end_role(by, created.district, people.holding(term.id), date(2026, 3, 20), at)
     for days in (0, 60):
         clock.forward(timedelta(days=days))
-        again = planned("2026.4.1-2026.12.31")
-        assert (again.offices, [one.why for one in again.left_out if one.facts.get("name")]) == ([], [ENDED])
+        again = build_plan("2026.4.1-2026.12.31")
+        assert (again.offices, [remark.why for remark in again.left_out if remark.facts.get("name")]) == (
+            [],
+            [ENDED],
+        )

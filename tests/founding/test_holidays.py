@@ -31,13 +31,13 @@ def test_doctor_and_the_desk_name_the_years_that_lack_them(
     inside: Flask, founded: Founded, client: Client, clock: ManualClock, day: str, missing: list[int]
 ) -> None:
     clock.move_to(datetime.fromisoformat(f"{day}T09:00+08:00"))
-    found = [finding.what for finding in checks.holidays()]
-    assert len(found) == len(missing)
-    assert all(f"holidays of {year}" in said for year, said in zip(missing, found, strict=True))
+    messages = [finding.what for finding in checks.holidays()]
+    assert len(messages) == len(missing)
+    assert all(f"holidays of {year}" in message for year, message in zip(missing, messages, strict=True))
     client.post("/sign-in", data={"login": "admin", "password": PASSWORD})
-    desk = client.get("/desk").get_data(as_text=True)
+    tasks_page = client.get("/desk").get_data(as_text=True)
     for year in (2027, 2028):
-        assert (f"导入{year}年的放假安排" in desk) == (year in missing)
+        assert (f"导入{year}年的放假安排" in tasks_page) == (year in missing)
     if missing:
         form = client.get("/people/holidays").get_data(as_text=True)
         assert f'value="{missing[0]}"' in form
@@ -68,7 +68,7 @@ def test_only_who_administers_the_district_is_asked(
 def test_a_weekend_that_is_worked_shortens_no_limit_that_runs(
     inside: Flask, founded: Founded, clock: ManualClock
 ) -> None:
-    def ends(since: str, days: int) -> str:
+    def format_deadline(since: str, days: int) -> str:
         return last_minute(places.due_after(datetime.fromisoformat(f"{since}T09:00+08:00"), days), lang="zh")
 
     clock.move_to(datetime.fromisoformat("2027-01-26T08:00+08:00"))
@@ -76,6 +76,6 @@ def test_a_weekend_that_is_worked_shortens_no_limit_that_runs(
     with begin_write() as at:
         lines = [actions.DayLine(day, working, "春节", "a notice", False) for day, working in other.items()]
         actions.import_calendar(CLOCK_ACTOR, lines, at)
-    assert ends("2027-01-25", 5) == "2027年2月1日 周一 24:00"
-    assert ends("2027-01-25", 10) == "2027年2月9日 周二 24:00"
-    assert ends("2027-01-26", 4) == "2027年1月31日 周日 24:00"
+    assert format_deadline("2027-01-25", 5) == "2027年2月1日 周一 24:00"
+    assert format_deadline("2027-01-25", 10) == "2027年2月9日 周二 24:00"
+    assert format_deadline("2027-01-26", 4) == "2027年1月31日 周日 24:00"

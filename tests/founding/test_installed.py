@@ -29,11 +29,11 @@ def test_an_empty_folder_is_enough(program: Path, tmp_path: Path) -> None:
 
 
 def test_a_missing_setting_is_named_with_its_remedy(program: Path, tmp_path: Path) -> None:
-    asked = {"MICRO_PROJECTS_PRODUCTION": "1"}
-    said = Installed(program, tmp_path, asked).run("init", status=2)
-    assert "MICRO_PROJECTS_BASE_URL" in said
-    assert "https://" in said
-    asked["MICRO_PROJECTS_BASE_URL"] = "https://projects.example.cn"
-    said = Installed(program, tmp_path, asked).run("init", status=2)
-    assert "MICRO_PROJECTS_SECRET_KEY" in said
-    assert "openssl rand -hex 32" in said
+    env = {"MICRO_PROJECTS_PRODUCTION": "1"}
+    output = Installed(program, tmp_path, env).run("init", status=2)
+    assert "MICRO_PROJECTS_BASE_URL" in output
+    assert "https://" in output
+    env["MICRO_PROJECTS_BASE_URL"] = "https://projects.example.cn"
+    output = Installed(program, tmp_path, env).run("init", status=2)
+    assert "MICRO_PROJECTS_SECRET_KEY" in output
+    assert "openssl rand -hex 32" in output

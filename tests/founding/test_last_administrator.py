@@ -27,11 +27,11 @@ def found_on(founded, clock):
         actions.keep_secret(founded.actor("admin", clock.now()).id, "phone", PHONE)
     takes_office(founded, "resident02", "admin", "FT")
 
-    def found(day):
+    def get_findings_on(day):
         clock.move_to(datetime.fromisoformat(f"{day}T00:30+08:00"))
-        return "".join(one.what for one in checks.administrator())
+        return "".join(finding.what for finding in checks.administrator())
 
-    return found
+    return get_findings_on
 
 
 def test_from_a_month_before_until_somebody_follows(founded, found_on):

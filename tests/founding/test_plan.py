@@ -29,9 +29,9 @@ def of(places: Sequence[Any] = PLACES, people: Sequence[Any] = (), members: Sequ
 
 
 def test_an_offices_workbook_is_understood() -> None:
-    found = plan(office_workbook())
-    assert not found.faults
-    codes = {place.name: place.code for place in found.places if place.level != "grid"}
+    result = plan(office_workbook())
+    assert not result.faults
+    codes = {place.name: place.code for place in result.places if place.level != "grid"}
     assert codes == {
         "青禾区": "QH",
         "福田坊街道": "FTF",
@@ -40,32 +40,32 @@ def test_an_offices_workbook_is_understood() -> None:
         "河湾街道": "HW",
         "柳荫社区": "HW-LY",
     }
-    assert [place.code for place in found.of_level("grid")] == [
+    assert [place.code for place in result.of_level("grid")] == [
         "FTF-LH-G1",
         "FTF-LH-G2",
         "FTF-XM-G1",
         "HW-LY-G1",
     ]
-    roles = {office.title: office.role for office in found.offices}
+    roles = {office.title: office.role for office in result.offices}
     assert roles["社工"] == "worker"
     assert roles["区民政局审核员"] == "district"
     assert roles["居务监督委员会主任"] == "affairs"
-    assert [member.number for member in found.members] == [*range(1, 10)]
-    assert {member.until_on for member in found.members} == {date(2029, 1, 1)}
-    assert len(found.administrators(TODAY)) == 1
-    assert any("常务委员" in remark.why for remark in found.left_out)
+    assert [member.number for member in result.members] == [*range(1, 10)]
+    assert {member.until_on for member in result.members} == {date(2029, 1, 1)}
+    assert len(result.administrators(TODAY)) == 1
+    assert any("常务委员" in remark.why for remark in result.left_out)
 
 
-def faults(found: Plan) -> list[tuple[str, int, str]]:
-    return [(one.sheet, one.line, one.why) for one in found.faults]
+def faults(result: Plan) -> list[tuple[str, int, str]]:
+    return [(fault.sheet, fault.line, fault.why) for fault in result.faults]
 
 
 def test_a_place_twice_and_a_community_in_two_streets() -> None:
     rows = [*PLACES[:-1], ("河湾街道", "柳荫社区", "第1网格", 1), ("", "莲花社区", "第9网格", 1)]
-    found = faults(of(rows))
-    assert [(sheet, line) for sheet, line, _ in found] == [("辖区", 7), ("辖区", 8)]
-    assert "重复" in found[0][2]
-    assert "两个街道" in found[1][2]
+    result = faults(of(rows))
+    assert [(sheet, line) for sheet, line, _ in result] == [("辖区", 7), ("辖区", 8)]
+    assert "重复" in result[0][2]
+    assert "两个街道" in result[1][2]
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def test_a_bad_row_is_named(column: int, typed_in: object, said: str) -> None:
 def test_a_seat_taken_twice() -> None:
     rows = council()
     rows[3][4] = "第1席"
-    assert [(one.sheet, one.line, one.facts["other"]) for one in of(members=rows).faults] == [
+    assert [(fault.sheet, fault.line, fault.facts["other"]) for fault in of(members=rows).faults] == [
         ("议事会成员", 4, 2)
     ]
 
@@ -108,9 +108,9 @@ def test_names_of_places_as_people_write_them() -> None:
             ("街道专员", "福田坊街道办事处"),
         ]
     )
-    found = of(people=rows)
-    assert not found.faults
-    assert [office.place[-1] for office in found.offices] == ["青禾区", "莲花社区", "莲花社区", "福田坊街道"]
+    result = of(people=rows)
+    assert not result.faults
+    assert [office.place[-1] for office in result.offices] == ["青禾区", "莲花社区", "莲花社区", "福田坊街道"]
 
 
 def test_what_is_there_is_not_founded_again() -> None:
@@ -126,10 +126,10 @@ def test_a_later_administrator_begins_today() -> None:
     rows = staff()
     for row in rows[1:]:
         row[6] = "2027年1月1日至2029年12月31日"
-    found = of(people=rows)
-    assert found.administrators(TODAY)[0].from_on == TODAY
-    assert found.offices[1].from_on == date(2027, 1, 1)
-    assert any("管理员" in remark.why for remark in found.taken_as)
+    result = of(people=rows)
+    assert result.administrators(TODAY)[0].from_on == TODAY
+    assert result.offices[1].from_on == date(2027, 1, 1)
+    assert any("管理员" in remark.why for remark in result.taken_as)
 
 
 def test_the_form_is_read_back_and_says_when_it_is_empty() -> None:
@@ -187,15 +187,15 @@ def test_seats(cell: str, number: int | None, name: str) -> None:
 
 def test_a_code_of_their_own_must_fit_addresses_and_belong_to_nobody() -> None:
     heads = ("街道", "社区", "网格", "辖区编号")
-    found = of([heads, ("河湾街道", "", "", "hwj"), ("", "柳荫社区", "", "440304001")])
-    assert {place.name: place.code for place in found.places} == {
+    result = of([heads, ("河湾街道", "", "", "hwj"), ("", "柳荫社区", "", "440304001")])
+    assert {place.name: place.code for place in result.places} == {
         "青禾区": "QH",
         "河湾街道": "HWJ",
         "柳荫社区": "HWJ-LY",
     }
-    assert [one.line for one in found.left_out if "没有采用" in one.why] == [3]
+    assert [remark.line for remark in result.left_out if "没有采用" in remark.why] == [3]
     twice = of([heads, ("河湾街道", "", "", "HW"), ("福田坊街道", "", "", "HW")])
-    assert ("辖区", 3) in [one[:2] for one in faults(twice)]
+    assert ("辖区", 3) in [fault[:2] for fault in faults(twice)]
 
 
 def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_person() -> None:
@@ -203,9 +203,9 @@ def test_who_has_a_number_on_one_sheet_and_only_the_telephone_on_another_is_one_
     _, name, number, phone, *_ = people[-1]
     members[1][1:4] = name, "", phone
     members[2][2:4] = "", phone  # another name at that telephone is somebody else
-    found = of(people=people, members=members)
-    assert [member.who.national_id for member in found.members] == [number, ""]
-    assert len(found.humans()) == len(people[1:]) + 1
+    result = of(people=people, members=members)
+    assert [member.who.national_id for member in result.members] == [number, ""]
+    assert len(result.humans()) == len(people[1:]) + 1
 
 
 @pytest.mark.parametrize(
@@ -298,13 +298,13 @@ def test_a_sub_district_founded_under_its_offices_short_name_is_not_made_again(t
     assert [place.key for place in again.places] == [(*street, "莲花社区")]
 
 
-def _places(rows: Sequence[Any], *there: str) -> list[tuple[str, ...]]:
+def _places(rows: Sequence[Any], *existing: str) -> list[tuple[str, ...]]:
     """What a list of places adds to a sub-district that has these communities."""
     street = ("青禾区", "莲花街道")
-    known = {street[:1]: "QH", street: "LH"} | {(*street, name): f"LH-{n}" for n, name in enumerate(there)}
-    found = plan(workbook({"辖区": [("街道", "社区", "网格"), *rows]}), known)
-    assert not found.faults
-    return [place.key[1:] for place in found.places]
+    known = {street[:1]: "QH", street: "LH"} | {(*street, name): f"LH-{n}" for n, name in enumerate(existing)}
+    result = plan(workbook({"辖区": [("街道", "社区", "网格"), *rows]}), known)
+    assert not result.faults
+    return [place.key[1:] for place in result.places]
 
 
 @pytest.mark.parametrize(
@@ -342,11 +342,11 @@ def test_a_list_of_people_gives_no_community_its_public_address_or_telephone(tol
         ("街道", "社区", "姓 名", "职务", "联系电话", "地址"),
         ("河湾街道", "柳荫社区", "王秀兰", "书记", "13800000004", "柳荫苑3栋201"),
     ]
-    found = reading.read(
+    result = reading.read(
         sheets.rows(read_workbook(workbook({"通讯录": rows})), told), {("青禾区",): "QH"}, TODAY
     )
-    assert [(place.address, place.phone) for place in found.of_level("community")] == [("", "")]
-    assert any("像是人员名单" in one.why for one in found.left_out) == bool(told)  # else read as staff
+    assert [(place.address, place.phone) for place in result.of_level("community")] == [("", "")]
+    assert any("像是人员名单" in remark.why for remark in result.left_out) == bool(told)  # else read as staff
 
 
 @pytest.mark.parametrize(
@@ -354,9 +354,9 @@ def test_a_list_of_people_gives_no_community_its_public_address_or_telephone(tol
 )
 def test_rows_of_another_district_are_pointed_out(named: str, said: list[str]) -> None:
     rows = [("区", "街道", "社区"), (named, "望江街道", "柳荫社区"), (named, "望江街道", "芦苇社区")]
-    found = plan(workbook({"辖区": rows}), {("青禾区",): "QH"})
-    assert not found.faults
-    assert [one.facts["other"] for one in found.taken_as if "“区”一列" in one.why] == said
+    result = plan(workbook({"辖区": rows}), {("青禾区",): "QH"})
+    assert not result.faults
+    assert [remark.facts["other"] for remark in result.taken_as if "“区”一列" in remark.why] == said
 
 
 @pytest.mark.parametrize(("until", "said"), [(2028.10, ["2028.1"]), (2028.11, []), ("2028.1.31", [])])
@@ -365,16 +365,16 @@ def test_a_month_that_may_have_lost_its_nought_is_pointed_out(until: object, sai
         ("姓名", "手机", "职务", "所在单位", "任期开始", "任期结束"),
         ("王秀兰", "13800138000", "管理员", "青禾区", "2026.1.1", until),
     ]
-    found = of(people=rows)
-    assert not found.faults
-    assert [one.facts["day"] for one in found.taken_as if "算作1月" in one.why] == said
+    result = of(people=rows)
+    assert not result.faults
+    assert [remark.facts["day"] for remark in result.taken_as if "算作1月" in remark.why] == said
 
 
 @pytest.mark.parametrize(("last", "said"), [("2026.3.1", [1]), ("2026.3.2", [])])
 def test_a_term_that_has_ended_is_pointed_out(last: str, said: list[int]) -> None:
     rows = staff()
     rows[4][6] = f"2023.1.1-{last}"
-    assert [one.facts["count"] for one in of(people=rows).taken_as if "已经结束" in one.why] == said
+    assert [remark.facts["count"] for remark in of(people=rows).taken_as if "已经结束" in remark.why] == said
 
 
 def test_a_grid_numbered_on_a_chinese_keyboard_has_a_plain_code() -> None:
@@ -400,10 +400,10 @@ def twins(*codes: str) -> list[tuple[str, ...]]:
 
 def test_two_communities_of_one_name_are_told_apart_by_their_codes() -> None:
     admin = staff()[:3]
-    assert ["各填一个辖区编号" in one.why for one in of(twins("", ""), admin).faults] == [True, True]
-    found = of(twins("FTF-ZX", "HW-ZX"), admin)
-    assert not found.faults
-    assert [grid.code for grid in found.of_level("grid")] == ["HW-ZX-G1"]
+    assert ["各填一个辖区编号" in fault.why for fault in of(twins("", ""), admin).faults] == [True, True]
+    result = of(twins("FTF-ZX", "HW-ZX"), admin)
+    assert not result.faults
+    assert [grid.code for grid in result.of_level("grid")] == ["HW-ZX-G1"]
 
 
 @pytest.mark.parametrize("codes", [("无", "无"), ("440304001", "440304001"), ("2", "3"), ("FTF-ZX", "待定")])
@@ -413,7 +413,7 @@ def test_what_cannot_be_a_code_tells_none_apart(codes: tuple[str, str]) -> None:
 
 
 def test_two_of_one_name_that_are_there_may_stand_in_one_file() -> None:
-    known = {one.key: one.code for one in of(twins("FTF-ZX", "HW-ZX")).places}
+    known = {place.key: place.code for place in of(twins("FTF-ZX", "HW-ZX")).places}
     assert ("青禾区", "河湾街道", "中心社区") in known
     again = plan(workbook({"辖区": twins("", "")}), known)
     assert (list(again.faults), list(again.places)) == ([], [])

@@ -46,9 +46,9 @@ class Council(Town):
 
     def reject_by_panel(self, objection):
         self.wait(2)
-        lot = re.search(r"/lots/[\w.-]+", self.people["worker"].get(objection).text)[0]
+        draw_url = re.search(r"/lots/[\w.-]+", self.people["worker"].get(objection).text)[0]
         for witness in ("worker", "affairs"):
-            self.people[witness].submit(lot, number="385")
+            self.people[witness].submit(draw_url, number="385")
         for member in (self.people[f"member{n}"] for n in range(1, 6)):
             for step, fields in (("/acknowledge", {}), ("/vote", REJECTION)):
                 if member.get(objection).form(step):

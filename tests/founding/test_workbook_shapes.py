@@ -56,22 +56,22 @@ def plan(texts, **choices):
 
 @pytest.mark.parametrize("shape", SHAPES)
 def test_every_shape_gives_the_same_district(shape):
-    found = plan(SHAPES[shape])
-    assert not found.faults
-    assert [place.name for place in found.places] == ["云岭区", "青石街道", "桃源社区", "古井社区"]
-    assert [(one.who.name, one.role, one.place[-1]) for one in found.offices] == [
+    result = plan(SHAPES[shape])
+    assert not result.faults
+    assert [place.name for place in result.places] == ["云岭区", "青石街道", "桃源社区", "古井社区"]
+    assert [(office.who.name, office.role, office.place[-1]) for office in result.offices] == [
         ("张莲", "finance", "青石街道"),
         ("李禾", "committee", "桃源社区"),
         ("周竹", "worker", "古井社区"),
     ]
-    assert [(one.who.name, one.community[-1], one.number) for one in found.members] == [
+    assert [(member.who.name, member.community[-1], member.number) for member in result.members] == [
         ("王兰", "桃源社区", 1)
     ]
 
 
 def test_a_skipped_row_still_names_the_community_of_those_below():
-    found = plan(SHAPES["named once"], skipped={"表": "4"})
-    assert (len(found.offices), found.members[0].community[-1]) == (2, "桃源社区")
+    result = plan(SHAPES["named once"], skipped={"表": "4"})
+    assert (len(result.offices), result.members[0].community[-1]) == (2, "桃源社区")
 
 
 def test_a_misspelt_community_is_asked_about_not_created():
@@ -88,8 +88,8 @@ def test_the_user_says_what_a_sheet_lists():
 
 @pytest.mark.parametrize(("heading", "cell"), [("网格数", "2"), ("下辖网格", "第1网格、第2网格")])
 def test_grids_counted_or_listed_in_one_cell(heading, cell):
-    found = plan({"云岭区": f"街道,社区,{heading} 青石街道,桃源社区,{cell}"})
-    assert [grid.name for grid in found.of_level("grid")] == ["第1网格", "第2网格"]
+    result = plan({"云岭区": f"街道,社区,{heading} 青石街道,桃源社区,{cell}"})
+    assert [grid.name for grid in result.of_level("grid")] == ["第1网格", "第2网格"]
 
 
 @pytest.mark.parametrize(
@@ -103,8 +103,8 @@ def test_a_general_title_names_no_area(title):
     ("typed", "people", "appointed"), [("李禾", 4, 1), ("陈敏,13800000009", 5, 1), ("陈敏", 4, 0)]
 )
 def test_the_administrator_is_named_by_the_user(typed, people, appointed):
-    found = administrator.appoint(plan(SHAPES["paths"]), typed, TODAY)
-    assert (len(found.humans()), len(found.administrators(TODAY)), len(found.faults)) == (
+    result = administrator.appoint(plan(SHAPES["paths"]), typed, TODAY)
+    assert (len(result.humans()), len(result.administrators(TODAY)), len(result.faults)) == (
         people,
         appointed,
         1 - appointed,

@@ -31,9 +31,9 @@ def count_queries(client, *urls):
     counts = {}
     for url in urls:
         client.get(url)
-        with counted() as asked:
+        with counted() as statements:
             assert client.get(url).status_code == 200
-        counts[url] = len(asked)
+        counts[url] = len(statements)
     return counts
 
 

@@ -16,7 +16,9 @@ def test_the_tile_names_the_year_when_projects_of_several_are_under_way(inside, 
 
     def find_tile(at_hand):
         with inside.test_request_context():
-            return next(one for one in five.desks(place, None, at_hand, 0) if one.name == "服务执行")
+            return next(
+                candidate for candidate in five.desks(place, None, at_hand, 0) if candidate.name == "服务执行"
+            )
 
     assert find_tile(counts).words == f"{counts.projects}个项目在办"
     tile = find_tile(counts._replace(projects=3, running_years=2))

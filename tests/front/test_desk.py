@@ -116,9 +116,9 @@ def test_a_press_without_being_signed_in_says_so_and_leads_back_to_a_page(
     client, founded, pressed, on, afterwards
 ):
     on = on.replace("http://localhost", client.application.extensions["settings"].base_url)
-    led = client.post(pressed, headers={"Referer": on}).headers["Location"]
-    assert parse_qs(urlsplit(led).query).get("next") == afterwards
-    assert "提交失败" in client.get(led).get_data(as_text=True)
+    location = client.post(pressed, headers={"Referer": on}).headers["Location"]
+    assert parse_qs(urlsplit(location).query).get("next") == afterwards
+    assert "提交失败" in client.get(location).get_data(as_text=True)
 
 
 def test_small_addresses(client, founded):

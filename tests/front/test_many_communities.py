@@ -29,9 +29,9 @@ def codes(app):
 
 def test_the_first_page_names_all_under_their_sub_districts(client, codes):
     client.get("/")
-    with counted() as asked:
+    with counted() as statements:
         page = client.get("/").text
-    assert len(asked) <= VISITOR + 2  # the sub-districts, and which communities have a cycle
+    assert len(statements) <= VISITOR + 2  # the sub-districts, and which communities have a cycle
     assert "<h1>莲花社区</h1>" in page
     assert 'href="#communities"' in page
     listed = page.partition("<h3>北山街道</h3>")[2]

@@ -40,15 +40,15 @@ def clock(database_url: str, run_folder: Path) -> ManualClock:
 @pytest.mark.parametrize("kind", PAGES)
 def test_text_picture_and_poster_lead_to_the_page(client: Client, kind: str) -> None:
     code, path = PAGES[kind]
-    page, to_pass_on = client.get(path).text, f"/pass-on/{kind}/{code}"
-    assert f'href="{to_pass_on}"' in page
-    assert f'<meta property="og:image" content="http://127.0.0.1{to_pass_on}.png">' in page
-    told = client.get(to_pass_on).text
-    assert "【莲花社区】" in told
-    assert f"http://127.0.0.1{path}</textarea>" in told
-    picture = Image.open(io.BytesIO(client.get(f"{to_pass_on}.png").data))
+    page, share_url = client.get(path).text, f"/pass-on/{kind}/{code}"
+    assert f'href="{share_url}"' in page
+    assert f'<meta property="og:image" content="http://127.0.0.1{share_url}.png">' in page
+    share_page = client.get(share_url).text
+    assert "【莲花社区】" in share_page
+    assert f"http://127.0.0.1{path}</textarea>" in share_page
+    picture = Image.open(io.BytesIO(client.get(f"{share_url}.png").data))
     assert (picture.format, picture.width < picture.height) == ("PNG", True)
-    (poster,) = PdfReader(io.BytesIO(client.get(f"{to_pass_on}.pdf").data)).pages
+    (poster,) = PdfReader(io.BytesIO(client.get(f"{share_url}.pdf").data)).pages
     assert "莲花社区" in poster.extract_text()
 
 
@@ -64,11 +64,11 @@ def test_what_there_is_not_cannot_be_passed_on(client: Client, path: str) -> Non
 
 @pytest.mark.parametrize("sentences", [1, 4, 30])
 def test_the_longest_title_and_a_long_text_stay_on_one_side(inside: Flask, sentences: int) -> None:
-    said = "雨天站牌下没有遮挡，老人和孩子淋雨等车，已经好几年了，一直没有人管。" * sentences
+    text = "雨天站牌下没有遮挡，老人和孩子淋雨等车，已经好几年了，一直没有人管。" * sentences
     title = "在莲花路北口公交站加装六米长的雨棚和座椅" * 2
-    one = passing_on.PassedOn(title, "莲花社区", said, "http://127.0.0.1/proposals/FT-LH-2026-001", START)
+    item = passing_on.PassedOn(title, "莲花社区", text, "http://127.0.0.1/proposals/FT-LH-2026-001", START)
     with inside.test_request_context():
-        picture, poster = (io.BytesIO(passing_on.drawn(one, form)) for form in ("png", "pdf"))
+        picture, poster = (io.BytesIO(passing_on.drawn(item, form)) for form in ("png", "pdf"))
     assert Image.open(picture).format == "PNG"
     (page,) = PdfReader(poster).pages
     assert "用微信扫一扫" in page.extract_text()

@@ -20,9 +20,9 @@ from support.statements import counted
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
-def put(app, clock, *things):
+def put(app, clock, *documents):
     with app.app_context(), begin_write() as now:
-        for kind, code, title, body in things:
+        for kind, code, title, body in documents:
             indexing.put(kind, code, "QH/FT/FT-LH/", title, body, now)
 
 
@@ -133,22 +133,22 @@ def test_one_wrong_character_is_forgiven_and_help_is_found(filled, client):
 
 @pytest.mark.each_database
 def test_a_long_list_is_published_by_a_short_act_and_found_whole_after_the_next_tick(inside, founded, clock):
-    def publish(said, numbers):
+    def publish(description, numbers):
         clock.forward(timedelta(minutes=1))
         by, place = founded.actor("worker1", clock.now()), founded.place()
-        with counted() as asked, begin_write() as now:
-            lists.publish(by, place, "services", [Entry(f"service{n}", said) for n in numbers], now)
-        assert len(asked) < 40
+        with counted() as statements, begin_write() as now:
+            lists.publish(by, place, "services", [Entry(f"service{n}", description) for n in numbers], now)
+        assert len(statements) < 40
         tick(inside)
 
-    def all_of(typed):
+    def search_titles(typed):
         return {row.title for row in front.search(search_rules.asked(typed), "services", "", 0, 500)}
 
     publish("理发", range(200))
-    assert all_of("理发") == {f"service{n}" for n in range(200)}
+    assert search_titles("理发") == {f"service{n}" for n in range(200)}
     publish("磨刀", range(80, 220))
-    assert all_of("理发") == set()
-    assert all_of("磨刀") == {f"service{n}" for n in range(80, 220)}
+    assert search_titles("理发") == set()
+    assert search_titles("磨刀") == {f"service{n}" for n in range(80, 220)}
 
 
 def test_what_stood_first_on_the_first_page_is_on_no_later_one(filled, client, clock):

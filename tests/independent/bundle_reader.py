@@ -28,25 +28,25 @@ def disclosures(files: dict[str, bytes], log: str) -> dict[int, tuple[dict, dict
     root = signed_text(files[f"{base}checkpoint"], keys).splitlines()[2]
     if tree_hash(hashes) != base64.b64decode(root):
         raise Bad("root")
-    found = {}
+    by_index = {}
     for path, body in files.items():
         if path.startswith(f"{base}disclosures/"):
-            told = json.loads(body)
-            entry = canonical(told["entry"].encode())
-            if sha(b"\x00" + told["entry"].encode()) != hashes[told["index"]]:
+            disclosure = json.loads(body)
+            entry = canonical(disclosure["entry"].encode())
+            if sha(b"\x00" + disclosure["entry"].encode()) != hashes[disclosure["index"]]:
                 raise Bad("leaf")
-            found[told["index"]] = entry, _parts(files, base, told, entry)
-    _accounted(log, found)
-    return found
+            by_index[disclosure["index"]] = entry, _parts(files, base, disclosure, entry)
+    _accounted(log, by_index)
+    return by_index
 
 
-def _parts(files: dict[str, bytes], base: str, told: dict, entry: dict) -> dict[str, bytes | None]:
+def _parts(files: dict[str, bytes], base: str, disclosure: dict, entry: dict) -> dict[str, bytes | None]:
     """Every part that the manifest lists; None: withheld."""
-    if f"sha256:{sha(told['manifest'].encode()).hex()}" != entry["content"]:
+    if f"sha256:{sha(disclosure['manifest'].encode()).hex()}" != entry["content"]:
         raise Bad("content")
     parts: dict[str, bytes | None] = {}
-    for line in json.loads(told["manifest"])["parts"]:
-        part = told["parts"].get(line["name"])
+    for line in json.loads(disclosure["manifest"])["parts"]:
+        part = disclosure["parts"].get(line["name"])
         if part is None:
             parts[line["name"]] = None
             continue
@@ -57,12 +57,14 @@ def _parts(files: dict[str, bytes], base: str, told: dict, entry: dict) -> dict[
     return parts
 
 
-def _accounted(log: str, found: dict[int, tuple[dict, dict]]) -> None:
+def _accounted(log: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     """A part may lack only where a redaction names it."""
-    facts = [json.loads(p["facts"]) for e, p in found.values() if e["kind"] == "redaction" and p["facts"]]
-    named = {(one["log"], one["index"], part) for one in facts for part in one["parts"]}
-    for index, (_, parts) in found.items():
-        if any(body is None and (log, index, name) not in named for name, body in parts.items()):
+    facts = [json.loads(p["facts"]) for e, p in by_index.values() if e["kind"] == "redaction" and p["facts"]]
+    redacted = {
+        (redaction["log"], redaction["index"], part) for redaction in facts for part in redaction["parts"]
+    }
+    for index, (_, parts) in by_index.items():
+        if any(body is None and (log, index, name) not in redacted for name, body in parts.items()):
             raise Bad("withheld without a redaction")
 
 
@@ -76,42 +78,51 @@ def read(files: dict[str, bytes], log: str) -> None:
 
 def _manifest(files: dict[str, bytes], log: str) -> None:
     """It lists each file with its hash, and the root that the log signed."""
-    told = json.loads(files["manifest.json"])
-    if told["files"] != {path: sha(body).hex() for path, body in files.items() if path != "manifest.json"}:
+    manifest = json.loads(files["manifest.json"])
+    if manifest["files"] != {
+        path: sha(body).hex() for path, body in files.items() if path != "manifest.json"
+    }:
         raise Bad("manifest")
     _, size, root = files[f"logs/{log}/checkpoint"].decode().splitlines()[:3]
-    if told["logs"][log] != {"root": base64.b64decode(root).hex(), "size": int(size)}:
+    if manifest["logs"][log] != {"root": base64.b64decode(root).hex(), "size": int(size)}:
         raise Bad("manifest")
 
 
-def _page(page: str, found: dict[int, tuple[dict, dict]]) -> None:
+def _page(page: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     """Each disclosure has a row with its sentence; an amount stands only where the disclosure has it."""
     shown = set()
     for row in ROW.finditer(page):
         linked = [int(index) for _, index in LINK.findall(row[0])]
-        words = html.unescape(re.sub(r"<[^>]*>", "", row[0]))
-        said = b" ".join(body or b"" for index in linked for body in found[index][1].values()).decode(
-            errors="replace"
-        )
-        for yuan, fen in re.findall(r"¥([\d,]+)\.(\d\d)", words):
-            if f"¥{yuan}.{fen}" not in said and not re.search(
-                rf"\b{int(yuan.replace(',', '') + fen)}\b", said
+        row_text = html.unescape(re.sub(r"<[^>]*>", "", row[0]))
+        disclosed_text = b" ".join(
+            body or b"" for index in linked for body in by_index[index][1].values()
+        ).decode(errors="replace")
+        for yuan, fen in re.findall(r"¥([\d,]+)\.(\d\d)", row_text):
+            if f"¥{yuan}.{fen}" not in disclosed_text and not re.search(
+                rf"\b{int(yuan.replace(',', '') + fen)}\b", disclosed_text
             ):
                 raise Bad("amount")
-        if row[1] == "li" and linked and (text := found[linked[0]][1]["text"]) and text.decode() not in words:
+        if (
+            row[1] == "li"
+            and linked
+            and (text := by_index[linked[0]][1]["text"])
+            and text.decode() not in row_text
+        ):
             raise Bad("sentence")
         shown |= set(linked)
-    if shown != set(found) or "¥" in ROW.sub("", page):
+    if shown != set(by_index) or "¥" in ROW.sub("", page):
         raise Bad("rows")
 
 
-def _ledger(table: str, found: dict[int, tuple[dict, dict]]) -> None:
+def _ledger(table: str, by_index: dict[int, tuple[dict, dict]]) -> None:
     """One row for each posting, as the act that made it disclosed it."""
     postings = {}
-    for index, (entry, parts) in sorted(found.items()):
+    for index, (entry, parts) in sorted(by_index.items()):
         if entry["kind"].startswith("money.") and entry["kind"] != "money.month" and parts["facts"]:
-            for one in json.loads(parts["facts"])["postings"]:
-                postings.setdefault(one["number"], (one["from"], one["to"], one["fen"], index))
+            for posting in json.loads(parts["facts"])["postings"]:
+                postings.setdefault(
+                    posting["number"], (posting["from"], posting["to"], posting["fen"], index)
+                )
     rows = {
         int(row["number"]): (
             row["from_account"],

@@ -113,19 +113,21 @@ def hash_tiles(get: Get, leaves: list[bytes]) -> None:
 def canonical(entry: bytes) -> dict:
     """An entry under the narrow profile: canonical JSON of exactly these keys, a hash for content."""
 
-    def distinct(pairs: list) -> dict:
+    def reject_duplicate_keys(pairs: list) -> dict:
         if len({name for name, _ in pairs}) != len(pairs):
             raise Bad("duplicate keys")
         return dict(pairs)
 
-    said = json.loads(
-        entry, object_pairs_hook=distinct, parse_float=lambda _: (_ for _ in ()).throw(Bad("float"))
+    parsed = json.loads(
+        entry,
+        object_pairs_hook=reject_duplicate_keys,
+        parse_float=lambda _: (_ for _ in ()).throw(Bad("float")),
     )
-    if json.dumps(said, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode() != entry:
+    if json.dumps(parsed, ensure_ascii=False, sort_keys=True, separators=(",", ":")).encode() != entry:
         raise Bad("not canonical")
-    if set(said) != KEYS or not said["content"].startswith("sha256:") or len(said["content"]) != 71:
+    if set(parsed) != KEYS or not parsed["content"].startswith("sha256:") or len(parsed["content"]) != 71:
         raise Bad("not an entry")
-    return said
+    return parsed
 
 
 def read(get: Get, key_lines: list[str], known: tuple[int, bytes] | None = None) -> list[dict]:

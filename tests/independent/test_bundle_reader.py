@@ -37,10 +37,10 @@ def test_each_forgery_is_refused(path: str, old: str, new: str, why: str) -> Non
 
 def test_a_manifest_of_another_log_is_refused() -> None:
     files = story().files()
-    said = json.loads(files["manifest.json"])
-    said["logs"]["QH"]["root"] = "0f" * 32
+    manifest = json.loads(files["manifest.json"])
+    manifest["logs"]["QH"]["root"] = "0f" * 32
     with pytest.raises(Bad, match="manifest"):
-        read(files | {"manifest.json": json.dumps(said).encode()}, "QH")
+        read(files | {"manifest.json": json.dumps(manifest).encode()}, "QH")
 
 
 def test_a_disclosure_withheld_whole_needs_a_redaction() -> None:

@@ -41,9 +41,9 @@ def earlier(client, size: int) -> bytes:
 
 def test_a_reader_from_the_specifications_accepts_the_log(client, get, keys) -> None:
     size, _root = head(get("checkpoint"))
-    said = reader.read(get, keys, head(earlier(client, size // 2)))
-    assert len(said) == size > 150
-    assert {"notice.D1", "notice.D2", "notice.D3", "round.counted"} <= {one["kind"] for one in said}
+    entries = reader.read(get, keys, head(earlier(client, size // 2)))
+    assert len(entries) == size > 150
+    assert {"notice.D1", "notice.D2", "notice.D3", "round.counted"} <= {entry["kind"] for entry in entries}
     assert get("tile/0/999") is None  # nothing beyond what is signed
 
 
@@ -54,15 +54,15 @@ def test_somebody_elses_tree_has_the_same_roots_and_proofs(client, get) -> None:
         tree.append_entry(entry)
     assert tree.get_root(size) == root
     for old in (1, size // 3, size - 1, size):
-        told = client.get(f"{LOG}proof/consistency?from={old}&to={size}").get_json()
-        assert told["from_root"] == tree.get_root(old).hex()
+        response = client.get(f"{LOG}proof/consistency?from={old}&to={size}").get_json()
+        assert response["from_root"] == tree.get_root(old).hex()
         proof = tree.prove_consistency(old, size)
-        pymerkle.verify_consistency(bytes.fromhex(told["from_root"]), root, proof)
+        pymerkle.verify_consistency(bytes.fromhex(response["from_root"]), root, proof)
     for index in (0, size // 2, size - 1):
-        told = client.get(f"{LOG}proof/inclusion?index={index}&size={size}").get_json()
+        response = client.get(f"{LOG}proof/inclusion?index={index}&size={size}").get_json()
         proof = tree.prove_inclusion(index + 1, size)
-        pymerkle.verify_inclusion(bytes.fromhex(told["leaf"]), root, proof)
-        assert set(told["proof"]) <= set(proof.serialize()["path"])
+        pymerkle.verify_inclusion(bytes.fromhex(response["leaf"]), root, proof)
+        assert set(response["proof"]) <= set(proof.serialize()["path"])
 
 
 def resigned(note: bytes, text: str, key: SigningKey | None = None) -> bytes:
@@ -84,16 +84,16 @@ def test_every_way_of_cheating_is_caught(client, get, keys, what: str) -> None:
     note = get("checkpoint")
     size, root = head(note)
     bundle = reader.tile_path("entries", 0, min(256, size))
-    found = reader.entries(get, size)[: min(256, size)]
+    entries = reader.entries(get, size)[: min(256, size)]
     changes: dict[str, bytes] = {}
     if what == "changed":
-        found[3] = found[3].replace(b'"v":1', b'"v":2')
+        entries[3] = entries[3].replace(b'"v":1', b'"v":2')
     elif what == "removed":
-        del found[3]
+        del entries[3]
     elif what == "reordered":
-        found[3], found[4] = found[4], found[3]
+        entries[3], entries[4] = entries[4], entries[3]
     elif what == "forked":  # a whole other tree, under the old signature
-        other = reader.tree_hash([reader.sha(b"\x00" + entry) for entry in found[::-1]])
+        other = reader.tree_hash([reader.sha(b"\x00" + entry) for entry in entries[::-1]])
         changes["checkpoint"] = resigned(note, text_of(note, size, other))
     elif what == "forged":
         changes["checkpoint"] = resigned(note, text_of(note, size, root), SigningKey.generate())
@@ -103,7 +103,7 @@ def test_every_way_of_cheating_is_caught(client, get, keys, what: str) -> None:
         tile = reader.tile_path("0", 0, min(256, size))
         changes[tile] = bytes(32) + get(tile)[32:]
     if what in ("changed", "removed", "reordered"):
-        changes[bundle] = b"".join(len(entry).to_bytes(2, "big") + entry for entry in found)
+        changes[bundle] = b"".join(len(entry).to_bytes(2, "big") + entry for entry in entries)
     with pytest.raises(reader.Bad):
         reader.read(lambda path: changes.get(path) or get(path), keys, (size, root))
 

@@ -148,14 +148,18 @@ def examined(inside: Flask, database_url: str) -> Callable[[], dict[str, list[st
 @contextmanager
 def guards_off() -> Iterator[None]:
     """As somebody with the file would: every guard dropped, no check asked; afterwards the guards are put back."""
-    guards = (
+    trigger_source = (
         "sqlite_master WHERE type = 'trigger' AND name NOT LIKE 'proposal_listed%'"  # these refuse nothing
     )
-    were = [dict(row) for row in db.session.execute(sa.text(f"SELECT * FROM {guards}")).mappings()]
+    saved_triggers = [
+        dict(row) for row in db.session.execute(sa.text(f"SELECT * FROM {trigger_source}")).mappings()
+    ]
     db.session.execute(sa.text("PRAGMA ignore_check_constraints = ON"))
-    rewrite_schema(f"DELETE FROM {guards}")
+    rewrite_schema(f"DELETE FROM {trigger_source}")
     yield
-    rewrite_schema("INSERT INTO sqlite_master VALUES (:type, :name, :tbl_name, :rootpage, :sql)", were)
+    rewrite_schema(
+        "INSERT INTO sqlite_master VALUES (:type, :name, :tbl_name, :rootpage, :sql)", saved_triggers
+    )
     db.session.remove()
 
 

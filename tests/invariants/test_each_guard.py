@@ -129,13 +129,13 @@ def put_in_force(connection: sa.Connection, trigger: Trigger) -> None:
 
 def refusal(connection: sa.Connection, table: sa.Table, values: Row) -> str:
     """What the database says to a row; nothing when it takes it, and forgets it again."""
-    inside = connection.begin_nested()
+    savepoint = connection.begin_nested()
     try:
         insert(connection, table, values)
     except DBAPIError as error:
         return str(error.orig)
     finally:
-        inside.rollback()
+        savepoint.rollback()
     return ""
 
 
@@ -150,9 +150,9 @@ def test_each_condition_refuses_what_only_it_forbids(bare: sa.Connection) -> Non
 
 def keys(table: sa.Table) -> Iterator[tuple[str, set[str], str]]:
     """Name, columns, and for which rows it holds."""
-    for one in table.constraints:
-        if isinstance(one, sa.UniqueConstraint | sa.PrimaryKeyConstraint):
-            yield str(one.name), {column.name for column in one.columns}, ""
+    for constraint in table.constraints:
+        if isinstance(constraint, sa.UniqueConstraint | sa.PrimaryKeyConstraint):
+            yield str(constraint.name), {column.name for column in constraint.columns}, ""
     for index in table.indexes:
         if index.unique:
             where = index.dialect_options["sqlite"]["where"]
@@ -167,17 +167,17 @@ def keys(table: sa.Table) -> Iterator[tuple[str, set[str], str]]:
 def test_each_key_refuses_a_second(bare: sa.Connection) -> None:
     for table in TABLES.values():
         for name, columns, where in keys(table):
-            others = [(one, when) for other, one, when in keys(table) if other != name]
-            if any(one <= columns for one, _ in others):
+            others = [(other_columns, when) for other, other_columns, when in keys(table) if other != name]
+            if any(other_columns <= columns for other_columns, _ in others):
                 continue  # it follows from a narrower one
             wanted = [*(f'"{column}" IS NOT NULL' for column in columns), *([where] if where else [])]
             first = row(table, *wanted)
-            inside = bare.begin_nested()
+            savepoint = bare.begin_nested()
             insert(bare, table, first)
-            said = refusal(bare, table, like(table, first, columns, others, *wanted))
-            inside.rollback()
-            listed = all(f"{table.name}.{column}" in said for column in columns)  # as SQLite names a key
-            assert name in said or (listed and "UNIQUE" in said), (name, said)
+            error = refusal(bare, table, like(table, first, columns, others, *wanted))
+            savepoint.rollback()
+            listed = all(f"{table.name}.{column}" in error for column in columns)  # as SQLite names a key
+            assert name in error or (listed and "UNIQUE" in error), (name, error)
 
 
 def by_rule(trigger: Trigger) -> Tried | None:
@@ -197,13 +197,13 @@ def test_each_trigger_refuses(bare: sa.Connection) -> None:
     for name, trigger in TRIGGERS.items():
         tried = OWN.get(name) or by_rule(trigger)
         if tried is not None:
-            there, what = tried
-            inside = bare.begin_nested()
-            for table, wanted in there.items():
+            setup_rows, statement = tried
+            savepoint = bare.begin_nested()
+            for table, wanted in setup_rows.items():
                 insert(bare, TABLES[table], row(TABLES[table], *filter(None, [wanted])))
             put_in_force(bare, trigger)
-            assert f"{name} refused" in answer(bare, what), name
-            inside.rollback()
+            assert f"{name} refused" in answer(bare, statement), name
+            savepoint.rollback()
 
 
 def answer(connection: sa.Connection, what: str) -> str:
@@ -222,8 +222,12 @@ def answer(connection: sa.Connection, what: str) -> str:
 def test_every_guard_of_money_and_work_is_tried() -> None:
     """Here, or where its name stands in a test of its package."""
     named = {word for path in TESTS.rglob("test_*.py") for word in re.findall(r"\w+", path.read_text())}
-    rooms_ = {str(m.local_table): registry.package_of(m.class_.__module__) for m in Base.registry.mappers}
-    refusing = [t for t in TRIGGERS.values() if "refused" in t.sqlite[0] and rooms_.get(t.table) in PACKAGES]
+    table_packages = {
+        str(m.local_table): registry.package_of(m.class_.__module__) for m in Base.registry.mappers
+    }
+    refusing = [
+        t for t in TRIGGERS.values() if "refused" in t.sqlite[0] and table_packages.get(t.table) in PACKAGES
+    ]
     assert len(refusing) > 200
     assert [t.name for t in refusing if not by_rule(t) and t.name not in named] == []
 
@@ -231,7 +235,7 @@ def test_every_guard_of_money_and_work_is_tried() -> None:
 @pytest.mark.postgres
 def test_postgresql_can_read_every_trigger(bare: sa.Connection) -> None:
     """It looks up a trigger's names and types only when that first runs: so each runs, on a row of nothing."""
-    unread = {}
+    errors = {}
     for table in {trigger.table for trigger in TRIGGERS.values()}:
         bare.exec_driver_sql(
             f'CREATE TEMP TABLE trial AS TABLE "{table}" WITH NO DATA; INSERT INTO trial DEFAULT VALUES'
@@ -239,16 +243,16 @@ def test_postgresql_can_read_every_trigger(bare: sa.Connection) -> None:
         emptied = ", ".join(f'"{column.name}" = NULL' for column in TABLES[table].columns)
         for name, trigger in TRIGGERS.items():
             if trigger.table == table:
-                made = re.sub(r" ON \S+", " ON trial", trigger.postgresql[-1], count=1)
-                inside = bare.begin_nested()
+                create_sql = re.sub(r" ON \S+", " ON trial", trigger.postgresql[-1], count=1)
+                savepoint = bare.begin_nested()
                 try:
                     bare.exec_driver_sql(
-                        f"{made}; ALTER TABLE trial ENABLE ALWAYS TRIGGER {name}; "
+                        f"{create_sql}; ALTER TABLE trial ENABLE ALWAYS TRIGGER {name}; "
                         f"INSERT INTO trial DEFAULT VALUES; UPDATE trial SET {emptied}; DELETE FROM trial"
                     )
                 except DBAPIError as error:
                     if f"{name} refused" not in str(error.orig):
-                        unread[name] = str(error.orig)
-                inside.rollback()
+                        errors[name] = str(error.orig)
+                savepoint.rollback()
         bare.exec_driver_sql("DROP TABLE trial")
-    assert unread == {}
+    assert errors == {}

@@ -177,12 +177,12 @@ def test_the_database_refuses(tried: str, inside: Flask) -> None:
     with pytest.raises(DatabaseError) as refused:
         db.session.execute(sa.text(statement))
     db.session.rollback()
-    said = str(refused.value.orig)
-    if not any(name in said for name in names.split("|")):
+    error = str(refused.value.orig)
+    if not any(name in error for name in names.split("|")):
         # SQLite names the columns of a key, not its constraint
         key = names.split("|")[0]
-        assert key.startswith("pk_"), said
-        assert re.search(rf"UNIQUE constraint failed: {key[3:]}\.", said), said
+        assert key.startswith("pk_"), error
+        assert re.search(rf"UNIQUE constraint failed: {key[3:]}\.", error), error
 
 
 def test_a_gate_is_not_let_go_early_or_over_an_objection(inside: Flask) -> None:

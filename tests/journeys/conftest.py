@@ -17,6 +17,6 @@ from support.founded import PASSWORD
 def stage(app: Flask, founded: object, clock: ManualClock) -> Iterator[Stage]:
     """Everybody's browser, before an application that was just founded."""
     app.testing = False  # people see a page, not an exception
-    made = Stage(app, clock, lambda: browser(app), PASSWORD, lambda line: None)
-    yield made
-    made.close()
+    new_stage = Stage(app, clock, lambda: browser(app), PASSWORD, lambda line: None)
+    yield new_stage
+    new_stage.close()

@@ -56,7 +56,7 @@ def count(app: Flask, table: str) -> int:
 
 def refused(page: Page, *statuses: int) -> Page:
     assert page.status in (statuses or (403, 404, 409, 422)), f"{page.path}: {page.status} {page.text[:300]}"
-    assert any("\u4e00" <= letter <= "\u9fff" for letter in page.heading), page.html[:300]
+    assert any("\u4e00" <= char <= "\u9fff" for char in page.heading), page.html[:300]
     return page
 
 
@@ -129,8 +129,8 @@ def test_text_that_hides_something_is_cleaned(stage: Stage, app: Flask) -> None:
     title = "路\x00灯\u202e坏\u200b了\ufeff" + "长" * 20
     post(stage, "resident01", NEW, **draft(title=title))
     with app.app_context():
-        kept = db.session.execute(text("SELECT title FROM proposal")).scalar_one()
-    assert kept == "路灯坏了" + "长" * 20
+        stored_title = db.session.execute(text("SELECT title FROM proposal")).scalar_one()
+    assert stored_title == "路灯坏了" + "长" * 20
 
 
 def test_names_of_fields_that_no_form_has_are_nothing(stage: Stage, app: Flask) -> None:

@@ -47,10 +47,10 @@ def _token(visitor) -> str:
     return str(visitor.get("/account").forms[0].values["csrf_token"])
 
 
-def says(page: Page, *words: str) -> None:
+def says(page: Page, *phrases: str) -> None:
     """The refusal speaks of what stands in the way."""
-    for word in words:
-        assert word in page.text, f"{word!r} not in: {page.text[:500]}"
+    for phrase in phrases:
+        assert phrase in page.text, f"{phrase!r} not in: {page.text[:500]}"
 
 
 def test_no_gate_can_be_skipped(stage: Stage) -> None:
@@ -190,12 +190,12 @@ def _plan(stage: Stage, year: Year) -> None:
     stage.by("moderator").send(plan, confirm="1")
 
 
-def _come(stage: Stage, code: str, more: int) -> None:
+def _come(stage: Stage, code: str, total: int) -> None:
     chair = f"/sessions/{code}/chair"
     page = stage.by("moderator").get(chair)
     absent = page.form(f"/sessions/{code}/attendance").choices["member"]
     stage.by("moderator").send(
-        page, f"/sessions/{code}/attendance", member=absent[: more - 9], channel="in_person"
+        page, f"/sessions/{code}/attendance", member=absent[: total - 9], channel="in_person"
     )
 
 

@@ -41,13 +41,13 @@ def test_a_rooms_papers(inside, client, kind) -> None:
     code = db.session.scalars(
         select(SubjectRow.code).where(SubjectRow.kind == kind).order_by(SubjectRow.id)
     ).first()
-    for name, words in OF[kind]:
+    for name, expected in OF[kind]:
         answer = client.get(f"/{AT[kind]}/{code}/{name}")
         assert answer.status_code == 200, name
         assert len(answer.data) < 150_000
         text = read(answer.data)
         at = 0
-        for word in words.split():  # one after the other
+        for word in expected.split():  # one after the other
             at = text.find(word, at) + len(word)
             assert at >= len(word), (name, word)
         assert code in text

@@ -36,10 +36,10 @@ def proposal(app: Flask, clock: ManualClock, founded: Founded) -> str:
     """A member's own proposal, which waits for the council."""
     with app.app_context(), boards.at_once():
         story = Story(app, clock, founded).begin()
-        made = story.deliberating(who=AUTHOR)
+        submitted = story.deliberating(who=AUTHOR)
         with begin_write() as now:
-            conditions.opine(story.as_("officer"), made, TEXT.estimate, now)
-        return str(made.code)
+            conditions.opine(story.as_("officer"), submitted, TEXT.estimate, now)
+        return str(submitted.code)
 
 
 def test_a_session_from_its_call_to_minutes_that_nobody_corrects(

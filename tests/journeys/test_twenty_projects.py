@@ -123,14 +123,14 @@ def test_every_project_comes_to_its_end_and_its_page_tells_the_money(app: Flask)
         states = {row.title: row.state for row in db.session.query(Project)}
         codes = {row.title: row.code for row in db.session.query(Project)}
         refused = {row.title for row in db.session.query(Proposal) if row.state == "refused_finally"}
-    assert states | dict.fromkeys(refused, "refused") == {life.title: life.ends for life in LIVES}
-    for life in LIVES:
-        if life.ends == "refused":
+    assert states | dict.fromkeys(refused, "refused") == {scenario.title: scenario.ends for scenario in LIVES}
+    for scenario in LIVES:
+        if scenario.ends == "refused":
             continue
-        text = reader.get(f"/projects/{codes[life.title]}").text
-        money, later = life.money, GIVEN_BACK_LATER.get(life.title, 0)
+        text = reader.get(f"/projects/{codes[scenario.title]}").text
+        money, later = scenario.money, GIVEN_BACK_LATER.get(scenario.title, 0)
         assert yuan(money.public + money.others) in text, text
-        if life.contract:
+        if scenario.contract:
             assert f"已拨付{yuan(money.paid + later)}" in text, text
         if money.back:
             back = "按出资比例退回" if money.others else "退回年度资金"
@@ -140,16 +140,16 @@ def test_every_project_comes_to_its_end_and_its_page_tells_the_money(app: Flask)
 def test_the_years_account_is_what_a_hand_adds_up(app: Flask) -> None:
     reader = Visitor(browser(app))
     page = reader.get(f"{MONEY}/statement")
-    told = rows(page)
-    for life in LIVES:
-        if life.ends == "refused":
-            assert life.title not in told
+    table = rows(page)
+    for scenario in LIVES:
+        if scenario.ends == "refused":
+            assert scenario.title not in table
             continue
-        public, others, *rest = life.money
+        public, others, *rest = scenario.money
         expected = [yuan(public), yuan(others) if others else "–", *(yuan(sum_) for sum_ in rest)]
-        assert told[life.title] == expected, life.title
+        assert table[scenario.title] == expected, scenario.title
     for label, sum_ in (IN | OUT).items():
-        assert told[label] == [yuan(sum_)], label
+        assert table[label] == [yuan(sum_)], label
     assert "账目平衡" in page.text
     now = reader.get(MONEY).text  # the retention that was released since stands here
     assert "付给承接单位¥576,448.00，质保金（到期再付）¥12,552.00" in now, now
@@ -158,8 +158,10 @@ def test_the_years_account_is_what_a_hand_adds_up(app: Flask) -> None:
 def test_nothing_is_wrong_with_it(app: Flask, tmp_path: Path) -> None:
     sign_due(app)
     with app.app_context():
-        found = doctor.examine(app)
-        assert [str(one) for one in found if one.check != "holidays"] == []  # nobody brought the next year's
+        findings = doctor.examine(app)
+        assert [
+            str(finding) for finding in findings if finding.check != "holidays"
+        ] == []  # nobody brought the next year's
         path = tmp_path / "year.zip"
         path.write_bytes(b"".join(bundle.make(f"{COMMUNITY}/2026")))
     out = io.StringIO()

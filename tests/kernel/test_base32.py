@@ -27,7 +27,7 @@ def test_crockfords_own_example() -> None:
 def test_one_wrong_character_is_found_wherever_it_is(at: int) -> None:
     code = base32.generate_code(LENGTH)
     wrong = [code[:at] + c + code[at + 1 :] for c in base32.ALPHABET if c != code[at]]
-    assert not any(base32.is_valid_code(one, LENGTH) for one in wrong)
+    assert not any(base32.is_valid_code(mistyped, LENGTH) for mistyped in wrong)
 
 
 def test_two_that_changed_places_are_found() -> None:

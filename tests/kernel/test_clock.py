@@ -63,11 +63,11 @@ def test_a_naive_instant_is_refused():
 
 
 def test_a_kept_clock_is_moved_for_all_who_read_its_file(tmp_path):
-    mine, theirs = KeptClock(tmp_path / "clock"), KeptClock(tmp_path / "clock")
-    assert _near(mine.now(), datetime.now(UTC))
-    mine.set(START)
-    assert _near(theirs.now(), START)
-    theirs.forward(timedelta(days=2))
-    assert _near(mine.now(), START + timedelta(days=2))
-    mine.move_to(START)
-    assert _near(mine.now(), START + timedelta(days=2)), "it never goes back by itself"
+    first, second = KeptClock(tmp_path / "clock"), KeptClock(tmp_path / "clock")
+    assert _near(first.now(), datetime.now(UTC))
+    first.set(START)
+    assert _near(second.now(), START)
+    second.forward(timedelta(days=2))
+    assert _near(first.now(), START + timedelta(days=2))
+    first.move_to(START)
+    assert _near(first.now(), START + timedelta(days=2)), "it never goes back by itself"

@@ -41,6 +41,6 @@ def test_later_fields_are_read_by_name_and_do_not_change() -> None:
 
 
 def test_they_go_along_into_every_copy() -> None:
-    for made in (copy.copy(ONE), copy.deepcopy(ONE), pickle.loads(pickle.dumps(ONE)), ONE._replace(rank=2)):
-        assert (type(made), len(made), made.seated, made.path) == (Seat, 2, False, "QH/")
+    for copied in (copy.copy(ONE), copy.deepcopy(ONE), pickle.loads(pickle.dumps(ONE)), ONE._replace(rank=2)):
+        assert (type(copied), len(copied), copied.seated, copied.path) == (Seat, 2, False, "QH/")
     assert ONE._replace(path="FT/").said == "a FT/"

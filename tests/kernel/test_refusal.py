@@ -10,9 +10,9 @@ TOO_FEW = Refusal("too_few", N_("只有 %(present)s 人到会。"), N_("请改�
 def test_require_goes_on_or_refuses_with_the_facts():
     require(True, TOO_FEW, present=5)
     require([0], TOO_FEW)
-    for no in (False, None, 0, [], ""):
+    for falsy in (False, None, 0, [], ""):
         with pytest.raises(Refused) as refused:
-            require(no, TOO_FEW, present=2)
+            require(falsy, TOO_FEW, present=2)
         assert refused.value.refusal is TOO_FEW
         assert refused.value.refusal.why % refused.value.facts == "只有 2 人到会。"
 

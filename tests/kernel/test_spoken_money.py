@@ -17,7 +17,7 @@ from micro_projects.kernel.spoken_money import parse_estimate
     ],
 )
 def test_reads_spoken_amounts(spellings, yuan):
-    assert {parse_estimate(one) for one in spellings.split()} == {Money.yuan(yuan)}
+    assert {parse_estimate(spelling) for spelling in spellings.split()} == {Money.yuan(yuan)}
 
 
 @pytest.mark.parametrize(

@@ -46,9 +46,9 @@ def test_clean_keeps_paragraphs():
 
 @given(typed)
 def test_once_is_enough_and_nothing_hidden_stays(raw):
-    for kept in (clean_line(raw), clean_paragraphs(raw)):
-        assert is_normalized("NFC", kept)
-        hidden = {c for c in kept if category(c) in ("Cc", "Cf", "Cs")} - {"\n", "\u200d"}
+    for cleaned in (clean_line(raw), clean_paragraphs(raw)):
+        assert is_normalized("NFC", cleaned)
+        hidden = {c for c in cleaned if category(c) in ("Cc", "Cf", "Cs")} - {"\n", "\u200d"}
         assert not hidden
     assert clean_line(clean_line(raw)) == clean_line(raw)
     assert clean_paragraphs(clean_paragraphs(raw)) == clean_paragraphs(raw)

@@ -50,26 +50,26 @@ typed = st.text("路灯坏了修三十万元。\n ab,.1￥%'-", max_size=60)
 
 @given(typed, typed)
 def test_a_difference_tells_both_texts_whole(old, new):
-    shown = changes(old, new)
-    assert shown == changes(old, new)
-    assert "".join(text for kind, text in shown if kind != "new") == old
-    assert "".join(text for kind, text in shown if kind != "gone") == new
-    assert all(text for _, text in shown)
-    kinds = [kind for kind, _ in shown]
+    diff = changes(old, new)
+    assert diff == changes(old, new)
+    assert "".join(text for kind, text in diff if kind != "new") == old
+    assert "".join(text for kind, text in diff if kind != "gone") == new
+    assert all(text for _, text in diff)
+    kinds = [kind for kind, _ in diff]
     assert all(a != b and (a, b) != ("new", "gone") for a, b in pairwise(kinds))
 
 
 @given(typed, typed)
 def test_no_change_begins_or_ends_inside_a_number_or_a_latin_word(old, new):
-    shown = changes(old, new)
-    for left_out, whole in (("new", old), ("gone", new)):
+    diff = changes(old, new)
+    for left_out, full_text in (("new", old), ("gone", new)):
         at, cuts = 0, set()
-        for kind, text in shown:
+        for kind, text in diff:
             if kind != left_out:
                 at += len(text)
                 cuts.add(at)
-        for found in re.finditer(r"[0-9]+(?:[.,][0-9]+)*|[a-z]+", whole):
-            assert not cuts & set(range(found.start() + 1, found.end())), (shown, found[0])
+        for match in re.finditer(r"[0-9]+(?:[.,][0-9]+)*|[a-z]+", full_text):
+            assert not cuts & set(range(match.start() + 1, match.end())), (diff, match[0])
 
 
 @given(typed)
@@ -79,16 +79,16 @@ def test_the_words_are_the_text(text):
 
 @pytest.mark.parametrize("make", ["stops", "letters", "prose", "edited"])
 def test_ten_thousand_characters_are_compared_in_bounded_steps(make):
-    known = "路灯 老人 小区 楼道 扶手 ， 。 的 装 修 物业 社区 希望 晚上 很 黑 出门 12 LED".split()
+    vocabulary = "路灯 老人 小区 楼道 扶手 ， 。 的 装 修 物业 社区 希望 晚上 很 黑 出门 12 LED".split()
     draw = random.Random(7)
-    prose = "".join(draw.choice(known) for _ in range(6000))[:10_000]
+    prose = "".join(draw.choice(vocabulary) for _ in range(6000))[:10_000]
     old, new = {
         "stops": ("。" * 10_000, "。，" * 5_000),
         "letters": (" ".join(draw.choices("ab", k=5000)), " ".join(draw.choices("ab", k=5000))),
-        "prose": (prose, "".join(draw.choice(known) for _ in range(6000))[:10_000]),
+        "prose": (prose, "".join(draw.choice(vocabulary) for _ in range(6000))[:10_000]),
         "edited": (prose, "".join("改" if draw.random() < 0.02 else c for c in prose)),
     }[make]
     words(prose)  # the dictionary is read once
     with at_most(3_000_000):
-        shown = changes(old, new)
-    assert "".join(text for kind, text in shown if kind != "gone") == new
+        diff = changes(old, new)
+    assert "".join(text for kind, text in diff if kind != "gone") == new

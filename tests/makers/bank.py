@@ -59,13 +59,15 @@ class Entry:
 
 def csv_of(entries: Sequence[Entry], opening: Money, title: str = f"账号：{OWN}") -> bytes:
     """A statement as a bank writes it, newest first."""
-    held, rows = opening, []
-    for n, one in enumerate(entries, 1):
-        held += one.amount
-        out, in_ = (-one.amount, ZERO) if one.amount < ZERO else (ZERO, one.amount)
+    balance, rows = opening, []
+    for n, entry in enumerate(entries, 1):
+        balance += entry.amount
+        out, in_ = (-entry.amount, ZERO) if entry.amount < ZERO else (ZERO, entry.amount)
         sums = ",".join(f'"{m.fen / 100:,.2f}"' if m else "" for m in (out, in_))
-        serial = one.serial or f"{one.on:%Y%m%d}{n:04d}"
-        rows.append(f'{one.on},{sums},"{held.fen / 100:,.2f}",{one.who},{one.number},{one.text},{serial}')
+        serial = entry.serial or f"{entry.on:%Y%m%d}{n:04d}"
+        rows.append(
+            f'{entry.on},{sums},"{balance.fen / 100:,.2f}",{entry.who},{entry.number},{entry.text},{serial}'
+        )
     return "\r\n".join([title, HEADINGS, *reversed(rows)]).encode("gb18030")
 
 
@@ -106,8 +108,8 @@ class Bank(Works):
         account = self.entered(n, number)
         with begin_write() as now:
             finance = self.as_("finance")
-            firm = queries.served(credit(n), finance)
-            account_actions.confirm_account(finance, firm, account, number or NUMBERS[n], "0000-1", now)
+            contractor = queries.served(credit(n), finance)
+            account_actions.confirm_account(finance, contractor, account, number or NUMBERS[n], "0000-1", now)
         return account
 
     @kept
@@ -122,9 +124,12 @@ class Bank(Works):
         """Parts of the advance, each with an invoice of its own."""
         for n, amount in enumerate(yuan, 1):
             number = self.requested("advance", amount, invoice=f"{self.code}-{n}")
-            for login, do in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
+            for login, action in (
+                ("worker1", payments.verify_payment),
+                ("finance", payments.release_payment),
+            ):
                 with begin_write() as now:
-                    do(self.as_(login), self.project, projects.payment(self.project.id, number), now)
+                    action(self.as_(login), self.project, projects.payment(self.project.id, number), now)
         return self
 
     @kept
@@ -137,9 +142,9 @@ class Bank(Works):
     @kept
     def taken_back(self, number: int = 1) -> Bank:
         """Two people say that a payment came back: it is reversed."""
-        for login, do in (("finance", self._propose), ("officer", reversals.confirm_reversal)):
+        for login, action in (("finance", self._propose), ("officer", reversals.confirm_reversal)):
             with begin_write() as now:
-                do(self.as_(login), self.project, projects.payment(self.project.id, number), now)
+                action(self.as_(login), self.project, projects.payment(self.project.id, number), now)
         return self
 
     @staticmethod
@@ -149,7 +154,7 @@ class Bank(Works):
     def confirm_explanations(self) -> None:
         """The sub-district officer confirms every explanation that waits for a second person."""
         with begin_write() as now:
-            if pending := [one.review.id for one in review_queries.list_pending(self.place.id)]:
+            if pending := [item.review.id for item in review_queries.list_pending(self.place.id)]:
                 review_actions.confirm_explanations(self.as_("officer"), self.place, pending, now)
 
     def imported(self, data: bytes) -> BankStatement:

@@ -39,16 +39,16 @@ def enter(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 def enter_refund(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Where a contribution goes back to."""
-    pledge = pick([one.pledge for one in pledge_queries.of_project(w.project.id)], n)
+    pledge = pick([row.pledge for row in pledge_queries.of_project(w.project.id)], n)
     details = Details(NUMBERS[1], "建设银行深圳青禾支行", holder=pledge.name)
     account_actions.enter_refund_account(by, w.project.subject, pledge, details, now)
 
 
 def check(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Finance called the firm back."""
-    firm = queries.served(credit(1), by)
-    account = pick(list(queries.live_accounts(contractor=firm.firm.id).values()), n)
-    account_actions.confirm_account(by, firm, account, NUMBERS[1], "0000-1", now)
+    contractor = queries.served(credit(1), by)
+    account = pick(list(queries.live_accounts(contractor=contractor.firm.id).values()), n)
+    account_actions.confirm_account(by, contractor, account, NUMBERS[1], "0000-1", now)
 
 
 def open_account(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -69,7 +69,7 @@ def on_order(do: Any, *more: str) -> Try:
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
         place = w.founded.place()
-        do(by, place, pick([one for one, _ in queries.orders(place.id)], n), *more, now)
+        do(by, place, pick([payment_order for payment_order, _ in queries.orders(place.id)], n), *more, now)
 
     return attempt
 
@@ -77,8 +77,10 @@ def on_order(do: Any, *more: str) -> Try:
 def not_paid(w: Works, by: Actor, now: datetime, n: int) -> None:
     """The bank refused a payment of the newest order."""
     place = w.founded.place()
-    one = pick([one for one, _ in queries.orders(place.id)], 0)
-    order_actions.not_paid(by, place, one, [pick(queries.in_order(one.id), n).code], WHY, now)
+    newest_order = pick([payment_order for payment_order, _ in queries.orders(place.id)], 0)
+    order_actions.not_paid(
+        by, place, newest_order, [pick(queries.in_order(newest_order.id), n).code], WHY, now
+    )
 
 
 def bring(w: Works, by: Actor, now: datetime, n: int) -> None:

@@ -26,8 +26,8 @@ SAFE = [Aspect(key) for key in ASPECTS]
 
 def risky(likelihood: int, severity: int, aspect: str = "noise") -> list[Aspect]:
     """One aspect of that likelihood and severity."""
-    words = ("二栋住户", "施工吵", "只在白天施工")
-    return [Aspect(key, likelihood, severity, *words) if key == aspect else Aspect(key) for key in ASPECTS]
+    details = ("二栋住户", "施工吵", "只在白天施工")
+    return [Aspect(key, likelihood, severity, *details) if key == aspect else Aspect(key) for key in ASPECTS]
 
 
 def opine(by: Actor, proposal: Proposal, price: Money, now: datetime) -> None:

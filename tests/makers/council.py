@@ -62,7 +62,9 @@ class Waiting:
         """Answer for a purpose; `alone`: and nothing else waits but what the council has of its own."""
         due, decided = cycle_hooks.list_due_motions, cycle_hooks.apply_motion_decision
         for hook in (due, cycle_hooks.list_due_motions_for_subject, decided) if alone else ():
-            own = {kind: one for kind, one in hook.functions.items() if kind.startswith("committee.")}
+            own = {
+                kind: functions for kind, functions in hook.functions.items() if kind.startswith("committee.")
+            }
             monkeypatch.setattr(hook, "functions", own)
         bindings = [
             due.bind(purpose, self.agenda_due),
@@ -110,10 +112,10 @@ class Council:
 
     def as_(self, login: str) -> Actor:
         """Somebody, with the roles of now."""
-        known = (login, self.now)
-        if known not in self._known:
-            self._known[known] = self.founded.actor(login, self.now)
-        return self._known[known]
+        cache_key = (login, self.now)
+        if cache_key not in self._known:
+            self._known[cache_key] = self.founded.actor(login, self.now)
+        return self._known[cache_key]
 
     def member(self, n: int) -> Actor:
         """A council member."""

@@ -67,5 +67,7 @@ def remove(visits: Visits, person: int) -> None:
 def give(visits: Visits, who: str, role: str, place: str = "FT-LH", from_on: str = "", **other: str) -> None:
     """A role, from today unless a day is said; `who` is an account or an identity number."""
     typed = {"login": who, "role": role, "from_on": from_on or visits.clock.now().date().isoformat(), **other}
-    visits.sends("admin", f"/people/{place}/give", **{f"giving-{name}": one for name, one in typed.items()})
+    visits.sends(
+        "admin", f"/people/{place}/give", **{f"giving-{name}": value for name, value in typed.items()}
+    )
     fresh()

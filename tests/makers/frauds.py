@@ -100,19 +100,19 @@ class Town(Bank):
                 opens = max(procurement_actions.earliest(self.project, now), now + timedelta(days=1))
                 text = f"{job.title}：按立项文本报价。"
                 procurement_actions.procure(self.as_("officer"), self.project, text, opens, now)
-                for firm, yuan in job.quotes.items():
-                    by = self.as_(f"contractor{firm}")
+                for contractor, yuan in job.quotes.items():
+                    by = self.as_(f"contractor{contractor}")
                     procurement_actions.quote(by, self.project, Money.yuan(yuan), 30, "含安装", now)
         self.pass_days(14)
         for job in jobs:
             self.at(job.title)
-            firm = projects.contractor_of(
+            contractor = projects.contractor_of(
                 self.as_(f"contractor{min(job.quotes, key=job.quotes.__getitem__)}").id
             )
-            assert firm is not None
+            assert contractor is not None
             with begin_write() as now:
                 opening_actions.open_quotations(self.as_("worker1"), self.project, now)
-                award_actions.award(self.as_("officer"), self.project, firm.id, "报价最低", now)
+                award_actions.award(self.as_("officer"), self.project, contractor.id, "报价最低", now)
 
     @kept
     def signed(self, jobs: Sequence[Job]) -> None:
@@ -136,17 +136,17 @@ class Town(Bank):
             self.at(job.title)
             contract = projects.contract(self.project.id)
             assert contract is not None
-            firm = min(job.quotes, key=job.quotes.__getitem__)
+            contractor = min(job.quotes, key=job.quotes.__getitem__)
             with begin_write() as now:
-                invoice = (credit(firm), f"{self.code}-1")
-                by = self.as_(f"contractor{firm}")
+                invoice = (credit(contractor), f"{self.code}-1")
+                by = self.as_(f"contractor{contractor}")
                 payments.request_payment(by, self.project, "advance", None, contract.advance, invoice, now)
-        for login, do in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
+        for login, action in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
             self.clock.forward(pause)
             for job in jobs:
                 with begin_write() as now:
                     project = self.at(job.title).project
-                    do(self.as_(login), project, projects.payment(project.id, 1), now)
+                    action(self.as_(login), project, projects.payment(project.id, 1), now)
 
     @kept
     def varied(self, title: str, yuan: int) -> None:
@@ -183,9 +183,9 @@ class Town(Bank):
     def accounts_taken(self) -> None:
         """With slips that were never handed out somebody opens ten residents' accounts from one computer."""
         for n in range(10):
-            said = Newcomer("何某", f"NEW000010{n}", f"1380000010{n}")
+            newcomer = Newcomer("何某", f"NEW000010{n}", f"1380000010{n}")
             with begin_write() as now:
-                person = people_actions.add_person(CLOCK_ACTOR, **said._asdict(), now=now).id
+                person = people_actions.add_person(CLOCK_ACTOR, **newcomer._asdict(), now=now).id
                 people_actions.enrol(self.place.id, None, person, f"9-90{n}", now)
             with begin_write() as now:
                 macs = {person: bytes([n]) * 32}

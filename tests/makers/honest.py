@@ -47,12 +47,18 @@ def town(draw: Random, firms: int, dearest: int = 135) -> tuple[list[Project], l
     return projects, bids
 
 
-def _work(draw: Random, n: int, year: int, title: str, firms: int, dearest: int) -> tuple[Project, list[Bid]]:
+def _work(
+    draw: Random, n: int, year: int, title: str, contractor_count: int, dearest: int
+) -> tuple[Project, list[Bid]]:
     kind, usual = WORKS[title]
     code, cost = f"FT-LH-{year}-{n:03}", int(usual * 100 * draw.lognormvariate(0, 0.4))
-    asked = draw.sample(range(firms), 3) if cost >= COMPARED_FROM * 100 else [draw.randrange(firms)]
-    quotes = {firm: cost * draw.randint(1_000, dearest * 10) // 1_000 for firm in asked}
-    winner = min(quotes, key=lambda firm: (quotes[firm], firm))
+    invited = (
+        draw.sample(range(contractor_count), 3)
+        if cost >= COMPARED_FROM * 100
+        else [draw.randrange(contractor_count)]
+    )
+    quotes = {bidder: cost * draw.randint(1_000, dearest * 10) // 1_000 for bidder in invited}
+    winner = min(quotes, key=lambda bidder: (quotes[bidder], bidder))
     bids = [Bid(code, "莲花", n, f, f"{f}号公司", Money(fen), f == winner) for f, fen in quotes.items()]
     varied = int(
         quotes[winner] * draw.choice([0, 0, 0, 0, 0, draw.uniform(0.01, 0.10), draw.uniform(0.05, 0.25)])

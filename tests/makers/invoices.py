@@ -51,11 +51,11 @@ def xbrl(seller: str = "", total: str = "4000.00") -> bytes:
 
 def packed(parts: dict[str, bytes]) -> bytes:
     """A ZIP of these."""
-    made = io.BytesIO()
-    with ZipFile(made, "w", ZIP_DEFLATED) as zipped:
+    buffer = io.BytesIO()
+    with ZipFile(buffer, "w", ZIP_DEFLATED) as zipped:
         for name, body in parts.items():
             zipped.writestr(name, body)
-    return made.getvalue()
+    return buffer.getvalue()
 
 
 def ofd(seller: str = "", total: str = "4000.00", on: date = ISSUED) -> bytes:

@@ -69,11 +69,16 @@ def name_speaker(works: Works, by: Actor, now: datetime, n: int) -> None:
 def on_speaker(do: Callable[..., Any]) -> Try:
     """What is decided about whoever was named."""
 
-    def tried(works: Works, by: Actor, now: datetime, n: int) -> None:
-        firm = queries.contractor(credit(1))
-        do(by, firm, require_found(firm_queries.open_change(firm.id), refusals.NO_SUCH_PART).id, now)
+    def attempt(works: Works, by: Actor, now: datetime, n: int) -> None:
+        contractor = queries.contractor(credit(1))
+        do(
+            by,
+            contractor,
+            require_found(firm_queries.open_change(contractor.id), refusals.NO_SUCH_PART).id,
+            now,
+        )
 
-    return tried
+    return attempt
 
 
 def pick(things: Sequence[T], n: int) -> T:
@@ -96,9 +101,9 @@ def ask(kind: str, *, invoiced: bool = True) -> Try:
     """Request a payment, with an invoice never used; or with none, for what was invoiced before."""
 
     def request(w: Works, by: Actor, now: datetime, n: int) -> None:
-        firm, project = parties.firm_of(by, w.project), w.project
+        contractor, project = parties.firm_of(by, w.project), w.project
         part = milestone(w, n) if kind == "milestone" else None
-        mending = pick(retention_queries.of_firm(project.id, firm.id), n) if kind == "mending" else None
+        mending = pick(retention_queries.of_firm(project.id, contractor.id), n) if kind == "mending" else None
         if part is not None:
             amount = part.amount
         elif kind == "retention":
@@ -106,7 +111,7 @@ def ask(kind: str, *, invoiced: bool = True) -> Try:
         else:
             amount = mending.amount if mending else Money.yuan(YUAN[n % 4])
         number = f"{kind}{project.id}{queries.next_number(PaymentRequest, project.id)}" if invoiced else ""
-        invoice = (firm.credit_code, number)
+        invoice = (contractor.credit_code, number)
         payment_actions.request_payment(by, project, kind, part, amount, invoice, now, mending=mending)
 
     return request
@@ -119,11 +124,11 @@ def register(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 def invite(again: bool) -> Try:
     """Invite quotations as early as the rules let them be opened."""
-    do = procurement_actions.reinvite if again else procurement_actions.procure
+    action = procurement_actions.reinvite if again else procurement_actions.procure
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
         earliest = procurement_actions.earliest(w.project, now)
-        do(by, w.project, "只有一家能做。", max(earliest, now + timedelta(days=1)), now)
+        action(by, w.project, "只有一家能做。", max(earliest, now + timedelta(days=1)), now)
 
     return attempt
 
@@ -131,8 +136,8 @@ def invite(again: bool) -> Try:
 def award(w: Works, by: Actor, now: datetime, n: int) -> None:
     """To one of those who quoted."""
     invitation = require_found(queries.procurement(w.project.id), refusals.NO_SUCH_PART)
-    firm = pick(queries.quotations(invitation.id), n)[1]
-    procurement_award_actions.award(by, w.project, firm.id, WHY, now)
+    contractor = pick(queries.quotations(invitation.id), n)[1]
+    procurement_award_actions.award(by, w.project, contractor.id, WHY, now)
 
 
 def sign(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -144,8 +149,8 @@ def vary(yuan: int) -> Try:
     """Another price for a milestone."""
 
     def attempt(w: Works, by: Actor, now: datetime, n: int) -> None:
-        words = (Money.yuan(yuan), 0, False, WHY)
-        variation_actions.propose_variation(by, w.project, milestone(w, n), *words, now)
+        args = (Money.yuan(yuan), 0, False, WHY)
+        variation_actions.propose_variation(by, w.project, milestone(w, n), *args, now)
 
     return attempt
 
@@ -162,8 +167,8 @@ def tick(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 def accept(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Accept a contractor's work or a small purchase."""
-    do = accept_purchase if w.project.purchase else acceptance_actions.accept
-    do(by, w.project, w.hand_over(), now)
+    action = accept_purchase if w.project.purchase else acceptance_actions.accept
+    action(by, w.project, w.hand_over(), now)
 
 
 def mend(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -174,8 +179,8 @@ def mend(w: Works, by: Actor, now: datetime, n: int) -> None:
 def order_mending(w: Works, by: Actor, now: datetime, n: int) -> None:
     """By any firm but the contractor."""
     defect = pick(retention_queries.defects(w.project, 0), n).defect.id
-    firm = pick(retention_queries.other_firms(w.project.id), n)
-    retention_actions.order_mending(by, w.project, defect, firm, Money.yuan(50), WHY, now)
+    contractor = pick(retention_queries.other_firms(w.project.id), n)
+    retention_actions.order_mending(by, w.project, defect, contractor, Money.yuan(50), WHY, now)
 
 
 def pledged(w: Works, by: Actor, now: datetime, n: int) -> None:
@@ -186,8 +191,8 @@ def pledged(w: Works, by: Actor, now: datetime, n: int) -> None:
 
 def arrived(w: Works, by: Actor, now: datetime, n: int) -> None:
     """Some of it."""
-    one = pick(pledge_queries.of_project(w.project.id), n).pledge
-    pledge_actions.contribute(by, w.project.subject, one.number, Money.yuan(500 + n), "到账", now)
+    pledge = pick(pledge_queries.of_project(w.project.id), n).pledge
+    pledge_actions.contribute(by, w.project.subject, pledge.number, Money.yuan(500 + n), "到账", now)
 
 
 def freeze(w: Works, by: Actor, now: datetime, n: int) -> None:

@@ -25,15 +25,15 @@ SECRETS = ("楼上半夜拖椅子", "孩子小爱跑", "房东不退押金")
 
 def exchanged() -> None:
     """A partner in force, and a need that it takes care of."""
-    made = again()
+    district = again()
     at = now()
     today = at.astimezone(ZONE).date()
-    firm, resident = made.actor("contractor4", at), made.actor("resident30", at)
+    contractor, resident = district.actor("contractor4", at), district.actor("resident30", at)
     with begin_write() as when:
         until = date(today.year + 1, today.month, 1)
         partner = exchange.draft(
-            made.actor("committee", at),
-            made.place(),
+            district.actor("committee", at),
+            district.place(),
             "莲花理发店",
             "contractor4",
             "每月上门理发",
@@ -43,34 +43,34 @@ def exchanged() -> None:
             when,
         )
     with begin_write() as when:
-        exchange.sign(firm, partner, when)
+        exchange.sign(contractor, partner, when)
     with begin_write() as when:
-        exchange.offer(firm, partner, "care", "上门理发", when)
-        need = needs.register(resident, made.place(), "care", "妈妈下不了楼", when)
+        exchange.offer(contractor, partner, "care", "上门理发", when)
+        need = needs.register(resident, district.place(), "care", "妈妈下不了楼", when)
     with begin_write() as when:
-        needs.list_(made.actor("worker1", at), need, "上门理发", "care", None, when)
+        needs.list_(district.actor("worker1", at), need, "上门理发", "care", None, when)
     with begin_write() as when:
-        needs.take(firm, need, when)
+        needs.take(contractor, need, when)
 
 
 def confided() -> None:
     """A mediation that goes on, and a question to the legal counsel."""
-    made = again()
+    district = again()
     with begin_write() as when:
         for login, role in ((MEDIATOR, "mediator"), (COUNSEL, "counsel")):
-            person = made.actor(login, when).id
+            person = district.actor(login, when).id
             people.add_role_holding(
-                CLOCK_ACTOR, made.community, person, role, when.astimezone(ZONE).date(), None, when
+                CLOCK_ACTOR, district.community, person, role, when.astimezone(ZONE).date(), None, when
             )
-    party, other = made.actor(PARTY, now()), made.actor(OTHER, now())
+    party, other = district.actor(PARTY, now()), district.actor(OTHER, now())
     with begin_write() as when:
-        case = mediation.request(party, made.place(), "neighbours", SECRETS[0], when)
+        case = mediation.request(party, district.place(), "neighbours", SECRETS[0], when)
         code = cases.course(cases.case(party, case.token))[0].code
     with begin_write() as when:
         mediation.answer_invitation(other, base32.grouped(code, 4), True, when)
-    for one in (party, other):
+    for participant in (party, other):
         with begin_write() as when:
-            mediation.answer_mediator(one, cases.case(one, case.token), True, when)
+            mediation.answer_mediator(participant, cases.case(participant, case.token), True, when)
     with begin_write() as when:
         talking.say(other, cases.case(other, case.token), SECRETS[1], when)
-        legal.ask(party, made.place(), SECRETS[2], when)
+        legal.ask(party, district.place(), SECRETS[2], when)

@@ -43,14 +43,14 @@ class Objecting(Visits):
     def letter(self, notice: Notice, about: str, status: int = 303) -> str:
         """A worker enters a letter that was put in the box in time."""
         day = notice.posted_at.astimezone(ZONE).date() + timedelta(days=1)
-        said = {"about": about, "text": "不同意。", "name": "赵六", "affected": "住在旁边"}
+        fields = {"about": about, "text": "不同意。", "name": "赵六", "affected": "住在旁边"}
         at = f"/notices/{notice.code}/enter"
-        return self.sends("worker2", at, status, **said, channel="letter", box_on=day.isoformat())
+        return self.sends("worker2", at, status, **fields, channel="letter", box_on=day.isoformat())
 
     def handler(self, at: str) -> str:
         """Who has it."""
-        one = queries.find(at.rpartition("/")[2]).objection
-        return next(n for n in OFFICERS if self.founded.actor(n, self.clock.now()).id == one.handler_id)
+        objection = queries.find(at.rpartition("/")[2]).objection
+        return next(n for n in OFFICERS if self.founded.actor(n, self.clock.now()).id == objection.handler_id)
 
     def takes_up(self, at: str) -> str:
         """Its handler acknowledges it."""

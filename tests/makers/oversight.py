@@ -83,10 +83,10 @@ class Watched(Works):
         return self._logins("reserve")
 
     def _logins(self, state: str) -> list[str]:
-        asked = db.select(Account.person_id, Account.login).where(Account.login.in_(self.logins()))
-        known = dict(db.session.execute(asked).all())
+        query = db.select(Account.person_id, Account.login).where(Account.login.in_(self.logins()))
+        login_by_id = dict(db.session.execute(query).all())
         return [
-            known.get(seat.person_id, str(seat.person_id))
+            login_by_id.get(seat.person_id, str(seat.person_id))
             for seat in queries.seats(self.project.id)
             if seat.state == state
         ]

@@ -14,6 +14,6 @@ def picture(
     kind: str = "JPEG", size: tuple[int, int] = (1000, 700), mode: str = "RGB", **options: Any
 ) -> bytes:
     """A photo of one colour."""
-    made = BytesIO()
-    Image.new(mode, size, (200, 30, 30) if mode == "RGB" else 0).save(made, kind, **options)
-    return made.getvalue()
+    buffer = BytesIO()
+    Image.new(mode, size, (200, 30, 30) if mode == "RGB" else 0).save(buffer, kind, **options)
+    return buffer.getvalue()

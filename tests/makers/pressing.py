@@ -56,11 +56,13 @@ class Person(Pressing):
         page = self.open(page) if isinstance(page, str) else page
         button = re.compile(rf'<button [^>]*?(?:name="(\w+)" value="([^"]*)")?>{re.escape(label)}</button>')
         parts = zip(page.forms, page.html.split("<form ")[1:], strict=True)
-        found = [(form, one) for form, part in parts if (one := button.search(part.partition("</form>")[0]))]
-        assert len(found) > nth, (label, page.text)
-        form, one = found[nth]
+        matches = [
+            (form, match) for form, part in parts if (match := button.search(part.partition("</form>")[0]))
+        ]
+        assert len(matches) > nth, (label, page.text)
+        form, match = matches[nth]
         assert typed.keys() <= form.offered
-        data = form.values | typed | ({one[1]: one[2]} if one[1] else {})
+        data = form.values | typed | ({match[1]: match[2]} if match[1] else {})
         return self._read(self.client.post(form.action, data=data), status)
 
 

@@ -47,9 +47,9 @@ class ProjectPages:
 
     def vary(self, yuan: int, number: int = 2, status: int = 200) -> str:
         """A worker proposes another price for a milestone."""
-        one = queries.milestone(self.works.project.id, number)
+        milestone = queries.milestone(self.works.project.id, number)
         typed = {"direction": "more" if yuan > 0 else "less", "amount": str(abs(yuan)), "reason": "现场变化"}
-        return self.press("worker1", "/vary", status, milestone=one.id, **typed)
+        return self.press("worker1", "/vary", status, milestone=milestone.id, **typed)
 
     def carried(self) -> None:
         """The council agrees to the variation."""

@@ -113,17 +113,17 @@ class Works(Story):
             call = oversight.supervision(project.id)
             call.consent_until, call.load = now, 99
             due = now + timedelta(seconds=1)
-            lot = lots.prepare(by, oversight.PURPOSE, project.subject, people, "福彩3D", due, now)
+            draw = lots.prepare(by, oversight.PURPOSE, project.subject, people, "福彩3D", due, now)
             drawn = {
-                person: Candidate(lot_id=lot.id, person_id=person, tier="resident", **home._asdict())
+                person: Candidate(lot_id=draw.id, person_id=person, tier="resident", **home._asdict())
                 for person, home in seat_queries.homes(project, "", people).items()
             }
             db.session.add_all(drawn.values())
-            seat_actions._disclose_population(project, lot, drawn, "", now)
+            seat_actions._disclose_population(project, draw, drawn, "", now)
         self.clock.move_to(due)
         with begin_write() as now:
             for login in ("worker1", "affairs"):
-                lots.enter_number(self.as_(login), lot, "385", now)
+                lots.enter_number(self.as_(login), draw, "385", now)
             for seat in oversight.seats(project.id):
                 if seat.state == "reserve":
                     seat_actions._seat(by, project, seat, now)
@@ -159,10 +159,10 @@ class Works(Story):
 
     def firm(self, n: int, **other: Any) -> firm_rules.Said:
         """What the firm of contractor<n> says of itself; nothing of it is like another's."""
-        said = firm_rules.Said(
+        details = firm_rules.Said(
             f"青禾{n}号工程有限公司", credit(n), f"青禾路 {n} 号", f"0000-{n}", f"周法人{n}"
         )
-        return replace(said, **other)
+        return replace(details, **other)
 
     @kept
     def procuring(self) -> Works:
@@ -201,10 +201,10 @@ class Works(Story):
     @kept
     def awarded(self, login: str = "contractor1") -> Works:
         """Awarded, E1 over."""
-        firm = queries.contractor_of(self.as_(login).id)
-        assert firm is not None
+        contractor = queries.contractor_of(self.as_(login).id)
+        assert contractor is not None
         with begin_write() as now:
-            procurement_award_actions.award(self.as_("officer"), self.project, firm.id, "报价合理", now)
+            procurement_award_actions.award(self.as_("officer"), self.project, contractor.id, "报价合理", now)
         self.pass_days(14)
         return self
 
@@ -331,10 +331,10 @@ class Works(Story):
         with begin_write() as now:
             prepared = prepare_photo(BytesIO(picture(size=(40, 30))))
             project = self.project
-            kept = file_actions.attach_file(
+            file = file_actions.attach_file(
                 self.as_(login), prepared, project.ref, project.place_id, project.path, "现场", now
             )
-            return kept.id
+            return file.id
 
     @kept
     def failed(self, number: int, text: str = "松动", days: int | None = None) -> Works:
@@ -438,11 +438,11 @@ class Works(Story):
             due = self.lots()[0].number_due_at - self.now
             if due > timedelta(0):
                 self.pass_days(due / timedelta(days=1) + 0.01)
-            lot = self.lots()[0]
+            draw = self.lots()[0]
             for login in ("worker1", "affairs"):
                 with begin_write() as now:
-                    lots.enter_number(self.as_(login), lot, number, now)
-            if lot.drawn_at is None:  # the clock draws from many
+                    lots.enter_number(self.as_(login), draw, number, now)
+            if draw.drawn_at is None:  # the clock draws from many
                 self.pass_days(0.01)
 
     @kept
@@ -450,18 +450,18 @@ class Works(Story):
         """Who is asked was drawn, and the day of asking has come."""
         self.draw_lots()
         for _ in range(400):
-            made = evaluations.newest(self.project.id)
-            if made is not None and made.closed_at is None:
+            evaluation = evaluations.newest(self.project.id)
+            if evaluation is not None and evaluation.closed_at is None:
                 return self
             self.pass_days(1)
         raise AssertionError(self.project.state)
 
     def drawn(self) -> list[Actor]:
         """Who is asked, in the lot's order."""
-        made = evaluations.newest(self.project.id)
-        assert made is not None
-        found = [residents.actor(line.person_id, self.now) for line in evaluations.lines(made.id)]
-        return [one for one in found if one is not None]
+        evaluation = evaluations.newest(self.project.id)
+        assert evaluation is not None
+        actors = [residents.actor(line.person_id, self.now) for line in evaluations.lines(evaluation.id)]
+        return [actor for actor in actors if actor is not None]
 
     @kept
     def answered(self, yes: int, no: int = 0, mark: int = 4) -> Works:
@@ -474,20 +474,25 @@ class Works(Story):
 
 def tied(works: Works, login: str) -> None:
     """Somebody is tied to the firm of contractor1, as an opening finds it."""
-    invitation, firm = (
+    invitation, contractor = (
         queries.procurement(works.project.id),
         queries.contractor_of(works.as_("contractor1").id),
     )
     assert invitation is not None
-    assert firm is not None
-    tie = {"contractor_id": firm.id, "person_id": works.as_(login).id, "role": "officer", "why": "phone"}
+    assert contractor is not None
+    tie = {
+        "contractor_id": contractor.id,
+        "person_id": works.as_(login).id,
+        "role": "officer",
+        "why": "phone",
+    }
     with begin_write() as now:
         db.session.add(BidderTie(procurement_id=invitation.id, at=now, **tie))
 
 
 def settled(app: Flask, clock: ManualClock, founded: Founded) -> Works:
     """A community with a project of four seats, done, paid and settled; who evaluates it is not drawn yet."""
-    made = Works(app, clock, founded)
-    made.begin()
-    made.oversee()
-    return made.born().registered().to_the_end()
+    works = Works(app, clock, founded)
+    works.begin()
+    works.oversee()
+    return works.born().registered().to_the_end()

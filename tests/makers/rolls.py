@@ -9,8 +9,8 @@ from micro_projects.community.people.roll.rules import RollLine
 def lines_of(place_id: int) -> list[RollLine]:
     """The demo's roll as its own file would say it."""
     entries = queries.roll(place_id)
-    names = queries.secrets([one.person_id for one in entries], "name")
-    phones = queries.secrets([one.person_id for one in entries], "phone")
+    names = queries.secrets([entry.person_id for entry in entries], "name")
+    phones = queries.secrets([entry.person_id for entry in entries], "phone")
     return [
         RollLine(
             n + 2,

@@ -47,8 +47,8 @@ class Batch(Story):
     @kept
     def meet_conditions(self, *proposals):
         with begin_write() as now:
-            for one in proposals:
-                conditions.meet(self.as_("officer"), one, now)
+            for proposal in proposals:
+                conditions.meet(self.as_("officer"), proposal, now)
 
     @kept
     def carry_all(self):

@@ -77,14 +77,18 @@ class District:
             unsolved=sum(draw.random() < 0.15 for _ in range(20)) / 20,
         )
         pool = [f"F{street}.{kind}.{k}" for k in range(8)]
-        pool.sort(key=lambda firm: draw.expovariate(self.habit["size", firm] * self.habit[community, firm]))
+        pool.sort(
+            key=lambda contractor: draw.expovariate(
+                self.habit["size", contractor] * self.habit[community, contractor]
+            )
+        )
         invited = pool[: 3 if cost >= LIMIT or draw.random() < 0.3 else 1]
-        quotes = sorted((int(cost * draw.uniform(0.85, 1)), firm) for firm in invited)
+        quotes = sorted((int(cost * draw.uniform(0.85, 1)), contractor) for contractor in invited)
         self.award(work, quotes[::-1] if draw.random() < 0.05 else quotes)
         if draw.random() < (0.25 if kind == "works" else 0.08) * self.habit["varies", work.provider]:
             work.varied = int(work.amount * draw.expovariate(1 / 0.06))
         work.extra_days = 10 * (draw.random() < 0.1 * self.habit["late", work.provider])
-        self.steps[code] = [self.make_step(code, self.make_party(*one)) for one in checkers.items()]
+        self.steps[code] = [self.make_step(code, self.make_party(*checker)) for checker in checkers.items()]
         self.prices[code] = [self.make_price(code, item, street) for item in draw.sample(ITEMS, 3)]
         self.photos[code] = [Photo(code, draw.getrandbits(40), (draw.getrandbits(144),)) for _ in range(4)]
         return work
@@ -105,8 +109,8 @@ class District:
         work.limits = (CAP,) if quotes[1:] else (CAP, LIMIT)
         tender = work.day.toordinal() * 10**9 + self.draw.randrange(10**9)
         self.bids[work.code] = [
-            Bid(work.code, work.community.name, tender, firm, firm, Money(int(fen)), n == 0)
-            for n, (fen, firm) in enumerate(quotes)
+            Bid(work.code, work.community.name, tender, contractor, contractor, Money(int(fen)), n == 0)
+            for n, (fen, contractor) in enumerate(quotes)
         ]
 
     def add_round(self, code, community):
@@ -137,7 +141,7 @@ class District:
                 rivals = [(bid.amount.fen, bid.firm) for bid in self.bids[work.code][1:]]
                 self.award(work, [(work.amount, name), *rivals])
             else:
-                work.people = {one for one in work.people if one.role != role} | {party}
+                work.people = {person for person in work.people if person.role != role} | {party}
                 self.steps[work.code] = [
                     s._replace(person=party) if s.person.role == role else s for s in self.steps[work.code]
                 ]
@@ -148,7 +152,7 @@ class District:
         return self.hand_to(self.take(self.draw.randint(5, 9), scattered=True), role, name)
 
     def plant(self, name):
-        self.planted[name] = {one.code for one in FRAUDS[name][0](self)}
+        self.planted[name] = {subject.code for subject in FRAUDS[name][0](self)}
 
     def find(self):
         """Return the codes in each row of every flag that the simulated rows can raise."""
@@ -226,7 +230,7 @@ def plant_ring(district):
             work,
             [
                 (work.amount, winner),
-                *((work.amount * district.draw.uniform(1.02, 1.15), one) for one in others),
+                *((work.amount * district.draw.uniform(1.02, 1.15), rival) for rival in others),
             ],
         )
         yield work
@@ -256,12 +260,12 @@ def plant_markup(district):
 
 
 def plant_reused_photo(district):
-    one, other = district.take(2, scattered=True)
+    original, other = district.take(2, scattered=True)
     noise = sum(1 << bit for bit in district.draw.sample(range(144), district.draw.randint(0, 18)))
     district.photos[other.code].append(
-        Photo(other.code, 0, (district.photos[one.code][0].hashes[0] ^ noise,))
+        Photo(other.code, 0, (district.photos[original.code][0].hashes[0] ^ noise,))
     )
-    return one, other
+    return original, other
 
 
 def plant_split(district):

@@ -62,8 +62,8 @@ def set_on_paper(works, by, now, n):
 
 
 def enter_paper(works, by, now, n):
-    firm = parties.firm_of(by, works.project)
-    providers.enter_paper(by, works.project, firm, "request_payment", attach_scan(works, by, now), now)
+    contractor = parties.firm_of(by, works.project)
+    providers.enter_paper(by, works.project, contractor, "request_payment", attach_scan(works, by, now), now)
 
 
 def enter_account(works, by, now, n):

@@ -99,10 +99,10 @@ class Neighbourhood(Works):
         if not self.matter_code:
             return super().draft(words, who)
         with begin_write() as now:
-            made = proposing_actions.propose(self.as_(who), queries.matter(self.matter_code), now)
+            proposal = proposing_actions.propose(self.as_(who), queries.matter(self.matter_code), now)
         with begin_write() as now:
-            proposal_actions.edit(self.as_(who), made, words, now)
-        return made
+            proposal_actions.edit(self.as_(who), proposal, words, now)
+        return proposal
 
 
 _SUBJECTS = """
@@ -114,10 +114,10 @@ SELECT (SELECT MAX(id) FROM subject) + i, s.kind, CAST(:prefix AS TEXT) || ((SEL
 
 def many(like: Matter, most: int) -> None:
     """As many more of the same, dispatched: rows, without the acts that would have made them."""
-    known = {"id": like.id, "most": most, "prefix": like.code.partition("-M")[0] + "-M"}
+    params = {"id": like.id, "most": most, "prefix": like.code.partition("-M")[0] + "-M"}
     with begin_write():
         first = db.session.scalars(db.text("SELECT MAX(id) + 1 FROM subject")).one()
-        db.session.execute(db.text(_SUBJECTS), known)
+        db.session.execute(db.text(_SUBJECTS), params)
         for table, key, own in (("matter", "id", "s.id"), ("matter_turn", "matter_id", "s.id")):
             columns = [c.name for c in Matter.metadata.tables[table].columns if c.name != "id"]
             start = {"state": "'reported'", key: own}

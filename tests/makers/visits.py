@@ -27,10 +27,10 @@ class Visits:
     def browser(self, who: str) -> Client:
         """Somebody's own; a visitor's for an empty name."""
         if who not in self._browsers:
-            made = self._browsers[who] = self.app.test_client()  # type: ignore[assignment]
+            client = self._browsers[who] = self.app.test_client()  # type: ignore[assignment]
             if who:
                 sent = {"login": who, "password": PASSWORD, "next": ""}
-                assert made.post("/sign-in", data=sent).status_code == 303
+                assert client.post("/sign-in", data=sent).status_code == 303
         return self._browsers[who]
 
     def sees(self, who: str, path: str, status: int = 200) -> str:

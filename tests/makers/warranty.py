@@ -14,9 +14,9 @@ from support.kept import kept
 
 def firm(works: Works, n: int) -> Contractor:
     """That of contractor<n>."""
-    made = queries.contractor_of(works.as_(f"contractor{n}").id)
-    assert made is not None
-    return made
+    contractor = queries.contractor_of(works.as_(f"contractor{n}").id)
+    assert contractor is not None
+    return contractor
 
 
 def finished(works: Works) -> None:

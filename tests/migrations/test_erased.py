@@ -18,22 +18,30 @@ def test_the_erased_lose_door_and_login(databases, database_kind) -> None:
     migrations.upgrade(engine, "0039")
     with old_rows(engine) as rows:
         rows.put("place", id=1, level="community", path="QH/")
-        for one in PEOPLE:
-            rows.put("person", id=one, token=str(one))
-            rows.put("person_key", person_id=one, destroyed_at=AT if one == ERASED else None)
-            rows.put("account", person_id=one, login=f"1380000000{one}")
-            left = {"removed_at": AT, "removed_reason": "搬走" if one in (ERASED, MOVED) else "去世"}
+        for person_id in PEOPLE:
+            rows.put("person", id=person_id, token=str(person_id))
+            rows.put("person_key", person_id=person_id, destroyed_at=AT if person_id == ERASED else None)
+            rows.put("account", person_id=person_id, login=f"1380000000{person_id}")
+            left = {"removed_at": AT, "removed_reason": "搬走" if person_id in (ERASED, MOVED) else "去世"}
             rows.put(
-                "roll_entry", id=one, code=str(one), person_id=one, household="3-101", sex="male", **left
+                "roll_entry",
+                id=person_id,
+                code=str(person_id),
+                person_id=person_id,
+                household="3-101",
+                sex="male",
+                **left,
             )
     migrations.upgrade(engine)
     with engine.connect() as connection:
 
-        def whose(table: str, condition: str) -> list[int]:
+        def find_person_ids(table: str, condition: str) -> list[int]:
             return list(connection.scalars(sa.text(f"SELECT person_id FROM {table} WHERE {condition}")))
 
-        assert whose("roll_entry", "household = '' AND sex IS NULL") == [ERASED]
+        assert find_person_ids("roll_entry", "household = '' AND sex IS NULL") == [ERASED]
         assert (
-            whose("account", "login NOT LIKE '138%'") == whose("account", "closed_at IS NOT NULL") == [ERASED]
+            find_person_ids("account", "login NOT LIKE '138%'")
+            == find_person_ids("account", "closed_at IS NOT NULL")
+            == [ERASED]
         )
-        assert whose("account", "password_hash = ''") == []
+        assert find_person_ids("account", "password_hash = ''") == []

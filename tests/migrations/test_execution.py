@@ -87,8 +87,10 @@ def _done(rows: OldRows) -> None:
     for entry, mark in ((1, 5), (3, 4)):
         rows.put("evaluation_answer", evaluation_id=1, entry_id=entry, solved=True, satisfaction=mark)
     rows.put("log", id=1)
-    told = {"log_id": 1, "subject_kind": "cycle", "subject_id": 1}
-    rows.put("log_entry", index=0, kind="money.month", sentence_facts='{"month":12,"year":2025}', **told)
+    log_fields = {"log_id": 1, "subject_kind": "cycle", "subject_id": 1}
+    rows.put(
+        "log_entry", index=0, kind="money.month", sentence_facts='{"month":12,"year":2025}', **log_fields
+    )
 
 
 def _under_way(rows: OldRows) -> None:
@@ -100,8 +102,8 @@ def _under_way(rows: OldRows) -> None:
         "journal", person_id=SUPERVISOR, act="project.rectify", subject_kind="project", subject_id=RECTIFYING
     )
     rows.put("project_wait", project_id=RECTIFYING, what="rectify", ref_id=0, holder="contractor")
-    told = {"log_id": 1, "subject_kind": "project", "subject_id": SUSPENDED}
-    rows.put("log_entry", index=1, kind="project.suspend", sentence_facts='{"reason":"台风"}', **told)
+    log_fields = {"log_id": 1, "subject_kind": "project", "subject_id": SUSPENDED}
+    rows.put("log_entry", index=1, kind="project.suspend", sentence_facts='{"reason":"台风"}', **log_fields)
     invited = {"project_id": PROCURING, "method": "several", "opens_at": AT + timedelta(days=9)}
     rows.put("procurement", id=2, **invited)
     rows.put("quotation", id=2, procurement_id=2, amount=700, text="包安装")
@@ -129,8 +131,8 @@ def work_and_money() -> None:
     from micro_projects.execution.payments.models import PaymentRequest
     from micro_projects.execution.project import queries
 
-    [shown] = evidence_queries.shown(1)
-    assert [one.file.id for one in shown.files] == [1]
+    [evidence] = evidence_queries.shown(1)
+    assert [attachment.file.id for attachment in evidence.files] == [1]
     contract, milestone = queries.contract(CLOSED), db.session.get_one(Milestone, 1)
     assert contract is not None
     assert (contract.penalty, contract.planned_on) == (0, date(2026, 4, 1))
@@ -187,9 +189,15 @@ def evaluations() -> None:
         "satisfaction",
     }
     [course] = queries.courses(CLOSED)
-    made = course.evaluation
-    assert made is not None
-    assert (made.asked, made.answers, made.yes, made.satisfaction, made.solved) == (4, 2, 2, 9, True)
+    evaluation = course.evaluation
+    assert evaluation is not None
+    assert (
+        evaluation.asked,
+        evaluation.answers,
+        evaluation.yes,
+        evaluation.satisfaction,
+        evaluation.solved,
+    ) == (4, 2, 2, 9, True)
     assert queries.has_answered(2, 3)
     assert {line.person_id for line in queries.silent(2)} == {1, 2, 4}
     assert list(checks.answers()) == []

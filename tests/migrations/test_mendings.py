@@ -27,8 +27,8 @@ def test_a_mending_keeps_its_payment_and_its_guards(databases, database_kind) ->
         rows.put("project", id=1, proposal_id=2, state="closed", kind="goods")
         rows.put("contractor", id=1)
         rows.put("mending", id=7, defect_id=3, amount=500, reason="扶手松动")
-        asked = {"kind": "mending", "state": "requested", "invoice_number": "AB01"}
-        rows.put("payment_request", mending_id=7, amount=400, withheld=0, **asked)
+        request_fields = {"kind": "mending", "state": "requested", "invoice_number": "AB01"}
+        rows.put("payment_request", mending_id=7, amount=400, withheld=0, **request_fields)
     for move, to in ((migrations.upgrade, "head"), (migrations.downgrade, "0035")):
         move(engine, to)
         with engine.connect() as connection:

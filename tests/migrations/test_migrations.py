@@ -31,9 +31,9 @@ def migrate(url):
 @pytest.fixture
 def engine(databases, database_kind):
     """A migrated database: the migrations run once, each test has its copy."""
-    made = create_engine(databases.fresh(database_kind, "migrated", migrate), poolclass=NullPool)
-    yield made
-    made.dispose()
+    migrated_engine = create_engine(databases.fresh(database_kind, "migrated", migrate), poolclass=NullPool)
+    yield migrated_engine
+    migrated_engine.dispose()
 
 
 def test_a_migrated_database_is_what_the_models_say_and_a_missing_guard_is_seen(engine):
@@ -54,13 +54,13 @@ def test_a_migrated_database_is_what_the_models_say_and_a_missing_guard_is_seen(
 
 
 def test_checks_are_those_of_the_models(engine, databases, database_kind):
-    made = create_engine(databases.bare(database_kind), poolclass=NullPool)
-    with made.begin() as connection:
+    model_engine = create_engine(databases.bare(database_kind), poolclass=NullPool)
+    with model_engine.begin() as connection:
         Base.metadata.create_all(connection)
-    assert checks(engine) == checks(made)
-    assert read_indexes(engine) == read_indexes(made)
-    assert listed_values(engine) == listed_values(made)
-    made.dispose()
+    assert checks(engine) == checks(model_engine)
+    assert read_indexes(engine) == read_indexes(model_engine)
+    assert listed_values(engine) == listed_values(model_engine)
+    model_engine.dispose()
 
 
 def read_indexes(engine):
@@ -79,17 +79,17 @@ def listed_values(engine):
     if engine.dialect.name == "sqlite":
         return None
     with engine.connect() as connection:
-        asked = "SELECT attrelid::regclass::text, attname, attstattarget FROM pg_attribute WHERE attstattarget > 0"
-        return set(connection.exec_driver_sql(asked))
+        query = "SELECT attrelid::regclass::text, attname, attstattarget FROM pg_attribute WHERE attstattarget > 0"
+        return set(connection.exec_driver_sql(query))
 
 
 def checks(engine):
     """Every table's checks, by name."""
     found = inspect(engine).get_multi_check_constraints()
     return {
-        table: {c["name"]: " ".join(c["sqltext"].split()) for c in kept}
-        for (_, table), kept in found.items()
-        if kept
+        table: {c["name"]: " ".join(c["sqltext"].split()) for c in constraints}
+        for (_, table), constraints in found.items()
+        if constraints
     }
 
 
@@ -107,11 +107,11 @@ def test_a_written_migration_that_drops_a_column_goes_up_and_back(engine, tmp_pa
     monkeypatch.setattr(migrations, "FOLDER", tmp_path / "migrations")
     with engine.begin() as connection:
         connection.exec_driver_sql("ALTER TABLE proposal ADD COLUMN remark TEXT")
-        guards = migrations.triggers_in(connection)
+        triggers = migrations.triggers_in(connection)
     with engine.connect() as connection:
         migrations.write(connection, "drop_remark")
-    assert up_to("head", engine, migrations.upgrade) == (False, guards)
-    assert up_to("-1", engine, migrations.downgrade) == (True, guards)
+    assert up_to("head", engine, migrations.upgrade) == (False, triggers)
+    assert up_to("-1", engine, migrations.downgrade) == (True, triggers)
 
 
 @pytest.mark.parametrize("new_trigger", [False, True])
@@ -140,9 +140,9 @@ def test_a_new_nullable_column_is_added_without_recreating_triggers(
         assert migrations.triggers_in(connection) == triggers
 
 
-def up_to(revision, engine, go):
+def up_to(revision, engine, run_migration):
     """Whether the column is there afterwards, and every guard."""
-    go(engine, revision)
+    run_migration(engine, revision)
     with engine.connect() as connection:
         columns = {column["name"] for column in inspect(connection).get_columns("proposal")}
         return "remark" in columns, migrations.triggers_in(connection)

@@ -29,9 +29,9 @@ def test_who_was_entered_and_stands_on_no_roll_is_marked_once(databases, databas
         rows.put("person_secret", person_id=MARKED, kind="objector", ciphertext=b"sealed")
         rows.put("roll_entry", id=1, person_id=RESIDENT)
         for number, person in enumerate((STRANGER, STRANGER, MARKED, RESIDENT, SIGNED_IN), 1):
-            said = {"channel": "web" if person == SIGNED_IN else "letter", "standing": "affected"}
+            fields = {"channel": "web" if person == SIGNED_IN else "letter", "standing": "affected"}
             own = {"id": number, "number": number, "code": str(number), "person_id": person}
-            rows.put("objection", **own, **said, state="withdrawn", office="officer", level=0)
+            rows.put("objection", **own, **fields, state="withdrawn", office="officer", level=0)
     migrations.upgrade(engine)
     assert marked(engine) == [STRANGER, MARKED]
     migrations.downgrade(engine, "0037")

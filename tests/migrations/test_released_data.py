@@ -99,7 +99,7 @@ def test_it_is_whole_after_init_and_its_pages_open(
     with app.app_context():
         assert [str(finding) for finding in doctor.examine(app)] == []
         gates = select(Notice.ends_at.is_not(None), NoticeSubject.gated).join(NoticeSubject)
-        assert set(map(tuple, db.session.execute(gates))) == {(one, one) for one in gated}
+        assert set(map(tuple, db.session.execute(gates))) == {(is_gated, is_gated) for is_gated in gated}
     client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     opened = Counter(endpoint for endpoint, _ in walk(app, client))
     assert len(opened) > 60, opened
@@ -109,13 +109,13 @@ def test_it_is_whole_after_init_and_its_pages_open(
 @pytest.mark.parametrize("release", ["first_release"])
 def test_what_the_first_release_opened_opens_with_every_key(migrated: None, app: Flask) -> None:
     clients = {"-": app.test_client()}
-    for who, path, kind, *had in map(str.split, OPENED.read_text(encoding="utf-8").splitlines()):
+    for who, path, kind, *old_keys in map(str.split, OPENED.read_text(encoding="utf-8").splitlines()):
         if who not in clients:
             clients[who] = app.test_client()
             clients[who].post("/sign-in", data={"login": who, "password": PASSWORD, "next": ""})
         answer = clients[who].get(path)
         assert (answer.status_code, answer.mimetype) == (200, kind), (who, path)
-        assert set(had) - set(keys(answer.json)) == set(), path
+        assert set(old_keys) - set(keys(answer.json)) == set(), path
 
 
 @pytest.mark.slow
@@ -162,7 +162,7 @@ def walk(app: Flask, client: Client) -> Iterator[tuple[str, str]]:
     seen: Counter[str] = Counter()
     with app.app_context():
         project = db.session.scalars(select(Project).order_by(Project.id).limit(1)).one().code
-    waiting, known = ["/", f"/projects/{project}", "/c/FT-LH/2026", "/log/QH"], set()
+    waiting, visited = ["/", f"/projects/{project}", "/c/FT-LH/2026", "/log/QH"], set()
     routes = app.url_map.bind("127.0.0.1")
     while waiting:
         path = waiting.pop(0)
@@ -170,9 +170,9 @@ def walk(app: Flask, client: Client) -> Iterator[tuple[str, str]]:
             endpoint = str(routes.match(urlsplit(path).path)[0])
         except HTTPException:
             endpoint = f"no page at {path}"  # then `get` says so
-        if path in known or seen[endpoint] >= A_KIND or endpoint == "static":
+        if path in visited or seen[endpoint] >= A_KIND or endpoint == "static":
             continue
-        known.add(path)
+        visited.add(path)
         seen[endpoint] += 1
         answer = client.get(path)
         if answer.status_code in (302, 303):  # menu links lead to the current year's page

@@ -27,8 +27,8 @@ def test_rows_stay_and_a_second_one_bars_the_way_back(databases, database_kind) 
     engine = create_engine(databases.bare(database_kind), poolclass=sa.NullPool)
     migrations.upgrade(engine, "0047")
     with old_rows(engine) as rows:
-        for table, said in FIRST.items():
-            rows.put(table, id=7, **said)
+        for table, fields in FIRST.items():
+            rows.put(table, id=7, **fields)
         rows.put("by_election", vacancy_id=7, how="elected", state="announced")
     before = all_of(engine)
     for move, to in (

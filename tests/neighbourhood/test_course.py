@@ -36,83 +36,95 @@ def refused(code: str):
     db.session.rollback()
 
 
-def acts(matter: Matter) -> list[str]:
-    return [turn.act for turn in queries.turns(matter.id)]
+def acts(service_request: Matter) -> list[str]:
+    return [turn.act for turn in queries.turns(service_request.id)]
 
 
-def told(works: Reported, login: str, words: str) -> bool:
+def told(works: Reported, login: str, text: str) -> bool:
     query = db.select(Letter.msgid).where(Letter.person_id == works.as_(login).id)
-    return any(words in msgid for msgid in db.session.scalars(query))
+    return any(text in msgid for msgid in db.session.scalars(query))
 
 
 @pytest.mark.fast
 def test_a_defect_goes_to_the_firm_and_is_closed_by_who_reported_it(in_use: Reported) -> None:
-    matter = in_use.report()
-    assert (matter.kind, matter.office, matter.state) == ("defect", "contractor", "dispatched")
+    service_request = in_use.report()
+    assert (service_request.kind, service_request.office, service_request.state) == (
+        "defect",
+        "contractor",
+        "dispatched",
+    )
     assert told(in_use, "contractor1", "由您办理")
     assert told(in_use, "worker1", "请您一起留意")
     for login in ("worker1", "contractor2", "officer"):
         with refused("matter_not_yours"), begin_write() as now:
-            handling_actions.answer(in_use.as_(login), matter, "好了", now)
-    matter = in_use.answer(matter, "contractor1")
+            handling_actions.answer(in_use.as_(login), service_request, "好了", now)
+    service_request = in_use.answer(service_request, "contractor1")
     for login in ("contractor1", "worker1", "resident06"):
         with refused("matter_not_reporter"), begin_write() as now:
-            reply_actions.confirm(in_use.as_(login), matter, now)
-    matter = in_use.solved(matter)
-    assert matter.state == "solved"
+            reply_actions.confirm(in_use.as_(login), service_request, now)
+    service_request = in_use.solved(service_request)
+    assert service_request.state == "solved"
     with refused("wrong_state"):  # it was said; the next question comes in four weeks
-        in_use.solved(matter)
+        in_use.solved(service_request)
     in_use.pass_days(28)
     assert told(in_use, "resident05", "答复四周了")
-    matter = in_use.solved(in_use.read(matter))
-    assert (matter.state, matter.due_at) == ("closed", None)
-    assert acts(matter) == ["report", "answer", "confirm", "ask_again", "confirm"]
-    assert project_hooks.count_contractor_defects(matter.firm_id) == (1, 1, 0)
+    service_request = in_use.solved(in_use.read(service_request))
+    assert (service_request.state, service_request.due_at) == ("closed", None)
+    assert acts(service_request) == ["report", "answer", "confirm", "ask_again", "confirm"]
+    assert project_hooks.count_contractor_defects(service_request.firm_id) == (1, 1, 0)
 
 
 @pytest.mark.fast
 def test_no_reply_counts_as_neither(in_use: Reported) -> None:
-    matter = in_use.answer(in_use.report(), "contractor1")
+    service_request = in_use.answer(in_use.report(), "contractor1")
     in_use.pass_days(90)  # down for three months: asked once, and given its time to reply
-    matter = in_use.read(matter)
-    assert (matter.state, matter.asked) == ("answered", 2)
+    service_request = in_use.read(service_request)
+    assert (service_request.state, service_request.asked) == ("answered", 2)
     in_use.pass_days(90)
-    assert in_use.read(matter).state == "silent"
-    assert acts(matter) == ["report", "answer", "ask_again"]
+    assert in_use.read(service_request).state == "silent"
+    assert acts(service_request) == ["report", "answer", "ask_again"]
 
 
 def test_no_opens_it_twice_and_then_it_is_published_as_not_solved(in_use: Reported) -> None:
-    matter = in_use.not_solved(in_use.answer(in_use.report(), "contractor1"))
-    assert (matter.state, matter.office, matter.reopened) == ("dispatched", "contractor", 1)
-    matter = in_use.answer(matter, "contractor1")
-    in_use.solved(matter)
+    service_request = in_use.not_solved(in_use.answer(in_use.report(), "contractor1"))
+    assert (service_request.state, service_request.office, service_request.reopened) == (
+        "dispatched",
+        "contractor",
+        1,
+    )
+    service_request = in_use.answer(service_request, "contractor1")
+    in_use.solved(service_request)
     in_use.pass_days(28)
-    matter = in_use.not_solved(in_use.read(matter))
-    assert (matter.state, matter.office, matter.reopened) == ("dispatched", "worker", 2)
-    matter = in_use.not_solved(in_use.answer(matter, "worker1"))
-    assert (matter.state, matter.due_at) == ("failed", None)
+    service_request = in_use.not_solved(in_use.read(service_request))
+    assert (service_request.state, service_request.office, service_request.reopened) == (
+        "dispatched",
+        "worker",
+        2,
+    )
+    service_request = in_use.not_solved(in_use.answer(service_request, "worker1"))
+    assert (service_request.state, service_request.due_at) == ("failed", None)
 
 
 def test_what_is_late_goes_one_level_up_once_however_long_the_pause(in_use: Reported) -> None:
-    matter = in_use.report()
+    service_request = in_use.report()
     in_use.pass_days(40)
-    matter = in_use.read(matter)
-    assert matter.office == "worker"
-    assert matter.due_at is not None
-    assert matter.due_at > in_use.now
-    assert acts(matter) == ["report", "overdue"]
-    assert project_hooks.count_contractor_defects(matter.firm_id) == (1, 0, 1)
+    service_request = in_use.read(service_request)
+    assert service_request.office == "worker"
+    assert service_request.due_at is not None
+    assert service_request.due_at > in_use.now
+    assert acts(service_request) == ["report", "overdue"]
+    assert project_hooks.count_contractor_defects(service_request.firm_id) == (1, 0, 1)
     assert db.session.scalars(db.select(Suspension.ground)).all() == ["defect"]  # on notice first
     for office in ("officer", "district", "district"):
         in_use.pass_days(40)
-        assert in_use.read(matter).office == office
-    assert in_use.answer(in_use.read(matter), "district").state == "answered"
+        assert in_use.read(service_request).office == office
+    assert in_use.answer(in_use.read(service_request), "district").state == "answered"
 
 
 @pytest.mark.fast
 def test_money_and_honesty_never_go_to_who_is_concerned(in_use: Reported) -> None:
-    matter = in_use.report("honesty", "座椅的价钱比市场上贵一倍")
-    assert (matter.kind, matter.office) == ("concern", "affairs")
+    service_request = in_use.report("honesty", "座椅的价钱比市场上贵一倍")
+    assert (service_request.kind, service_request.office) == ("concern", "affairs")
     member = in_use.as_("affairs")
     named = in_use.report("honesty", f"{member.name}收了承接单位的礼", who="resident06")
     assert named.office == "officer"
@@ -121,22 +133,22 @@ def test_money_and_honesty_never_go_to_who_is_concerned(in_use: Reported) -> Non
 
 
 def test_danger_goes_to_the_worker_who_passes_it_on_once_it_is_safe(in_use: Reported) -> None:
-    matter = in_use.report("danger", "扶手断了，老人会摔")
-    assert (matter.kind, matter.office) == ("defect", "worker")
-    assert matter.due_at is not None
-    assert (matter.due_at - in_use.now).days <= 4  # one working day
+    service_request = in_use.report("danger", "扶手断了，老人会摔")
+    assert (service_request.kind, service_request.office) == ("defect", "worker")
+    assert service_request.due_at is not None
+    assert (service_request.due_at - in_use.now).days <= 4  # one working day
     with begin_write() as now:
-        handling_actions.pass_on(in_use.as_("worker1"), matter, "已经围起来，请承接单位修", now)
-    matter = in_use.read(matter)
-    assert matter.office == "contractor"
+        handling_actions.pass_on(in_use.as_("worker1"), service_request, "已经围起来，请承接单位修", now)
+    service_request = in_use.read(service_request)
+    assert service_request.office == "contractor"
     with begin_write() as now:
-        handling_actions.send_back(in_use.as_("contractor1"), matter, "是车撞的，不在质保内", now)
-    matter = in_use.read(matter)
-    assert (matter.office, matter.returned) == ("worker", True)
+        handling_actions.send_back(in_use.as_("contractor1"), service_request, "是车撞的，不在质保内", now)
+    service_request = in_use.read(service_request)
+    assert (service_request.office, service_request.returned) == ("worker", True)
     with begin_write() as now:
-        handling_actions.pass_on(in_use.as_("worker1"), matter, "看过监控，不是撞的", now)
+        handling_actions.pass_on(in_use.as_("worker1"), service_request, "看过监控，不是撞的", now)
     with refused("matter_returned"), begin_write() as now:
-        handling_actions.send_back(in_use.as_("contractor1"), in_use.read(matter), "还是不修", now)
+        handling_actions.send_back(in_use.as_("contractor1"), in_use.read(service_request), "还是不修", now)
 
 
 def test_two_about_the_same_thing_go_on_as_one(in_use: Reported) -> None:
@@ -200,8 +212,8 @@ def test_who_is_named_in_a_joined_complaint_does_not_answer_it_later(in_use: Rep
 
 
 def test_complaints_are_not_joined_that_together_name_all_who_could_answer(in_use: Reported) -> None:
-    member, one, other = (in_use.as_(login).name for login in ("affairs", "officer", "officer2"))
-    first = in_use.report("honesty", f"{member}和{one}收了礼")
+    member, officer, other = (in_use.as_(login).name for login in ("affairs", "officer", "officer2"))
+    first = in_use.report("honesty", f"{member}和{officer}收了礼")
     second = in_use.report("honesty", f"{member}和{other}收了礼", who="resident06")
     with refused("matter_nobody_left"), begin_write() as now:
         handling_actions.join(in_use.as_("officer"), second, first, now)
@@ -209,11 +221,11 @@ def test_complaints_are_not_joined_that_together_name_all_who_could_answer(in_us
 
 def test_a_defect_keeps_the_retention(in_use: Reported) -> None:
     in_use.settled()
-    matter = in_use.report()
+    service_request = in_use.report()
     project = in_use.project
     assert project.retention_until is not None
     in_use.pass_days(370)
-    held = in_use.read(matter)
+    held = in_use.read(service_request)
     assert held.state == "dispatched"
     with refused("not_payable"):
         in_use.requested("retention", 300)
@@ -222,44 +234,44 @@ def test_a_defect_keeps_the_retention(in_use: Reported) -> None:
 
 
 def test_what_the_firm_says_it_mended_is_not_given_to_another(in_use: Reported) -> None:
-    matter = in_use.answer(in_use.report(), "contractor1")
+    service_request = in_use.answer(in_use.report(), "contractor1")
     in_use.pass_days(20)
     other = projects.contractor_of(in_use.as_("contractor2").id)
     assert other is not None
 
-    def order() -> None:
+    def order_repair() -> None:
         with begin_write() as now:
-            words = (matter.id, other, Money.yuan(50), "换一家来修")
-            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *words, now)
+            args = (service_request.id, other, Money.yuan(50), "换一家来修")
+            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *args, now)
 
     with refused("said_to_be_mended"):
-        order()
-    in_use.not_solved(in_use.read(matter))
+        order_repair()
+    in_use.not_solved(in_use.read(service_request))
     with refused("contractor_has_time"):  # all of it again
-        order()
+        order_repair()
 
 
 @pytest.mark.each_database
 def test_the_firm_s_time_to_mend_a_danger_begins_when_it_is_passed_to_it(in_use: Reported) -> None:
-    matter = in_use.report("danger", "扶手断了，老人会摔")
+    service_request = in_use.report("danger", "扶手断了，老人会摔")
     in_use.pass_days(20)
     other = projects.contractor_of(in_use.as_("contractor2").id)
     assert other is not None
 
-    def order() -> None:
+    def order_repair() -> None:
         with begin_write() as now:
-            words = (matter.id, other, Money.yuan(50), "换一家来修")
-            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *words, now)
+            args = (service_request.id, other, Money.yuan(50), "换一家来修")
+            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *args, now)
 
     with refused("no_such_defect"):  # the firm never heard of it
-        order()
+        order_repair()
     with begin_write() as now:
-        holder = in_use.as_(in_use.read(matter).office)
-        handling_actions.pass_on(holder, in_use.read(matter), "已经围起来，请承接单位修", now)
+        holder = in_use.as_(in_use.read(service_request).office)
+        handling_actions.pass_on(holder, in_use.read(service_request), "已经围起来，请承接单位修", now)
     with refused("contractor_has_time"):
-        order()
+        order_repair()
     in_use.pass_days(20)
-    order()
+    order_repair()
 
 
 @pytest.mark.each_database
@@ -276,69 +288,73 @@ def test_the_firm_s_time_to_mend_a_danger_begins_when_it_reports_it_itself(
     other = projects.contractor_of(in_use.as_("contractor2").id)
     assert other is not None
 
-    def order() -> None:
+    def order_repair() -> None:
         with begin_write() as now:
-            words = ((first or own).id, other, Money.yuan(50), "换一家来修")
-            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *words, now)
+            args = ((first or own).id, other, Money.yuan(50), "换一家来修")
+            retention_actions.order_mending(in_use.as_("officer"), in_use.project, *args, now)
 
     with refused("contractor_has_time"):
-        order()
+        order_repair()
     in_use.pass_days(20)
-    order()
+    order_repair()
 
 
 def test_after_the_warranty_it_is_the_community_s(in_use: Reported) -> None:
     in_use.pass_days(400)
-    matter = in_use.report()
-    assert (matter.kind, matter.office, matter.firm_id) == ("concern", "worker", None)
+    service_request = in_use.report()
+    assert (service_request.kind, service_request.office, service_request.firm_id) == (
+        "concern",
+        "worker",
+        None,
+    )
 
 
 def test_without_an_account_a_code_is_the_reporter(in_use: Reported) -> None:
-    matter = in_use.report(who="", stranger=Stranger("王小明", "13800138000"))
-    person = matter.reporter_id
+    service_request = in_use.report(who="", stranger=Stranger("王小明", "13800138000"))
+    person = service_request.reporter_id
     assert people.secret(person, "contact") == "13800138000"
     assert len(people.secret(person, FOLLOW_CODE) or "") == 12
     assert people.person_with("phone", "13800138000") is None  # nobody is found by what a stranger typed
-    assert queries.turns(matter.id)[0].shown_at is None
+    assert queries.turns(service_request.id)[0].shown_at is None
     with refused("not_allowed"), begin_write() as now:
-        handling_actions.show(in_use.as_("resident01"), matter, now)
+        handling_actions.show(in_use.as_("resident01"), service_request, now)
     with begin_write() as now:
-        handling_actions.show(in_use.as_("worker1"), matter, now)
-    assert queries.turns(matter.id)[0].shown_at is not None
+        handling_actions.show(in_use.as_("worker1"), service_request, now)
+    assert queries.turns(service_request.id)[0].shown_at is not None
 
 
 def test_who_answered_does_not_confirm_for_the_reporter(in_use: Reported) -> None:
-    matter = in_use.report("other", "灯不亮", who="worker1", stranger=Stranger("王小明"))
-    assert matter.helper_id == in_use.as_("worker1").id
-    matter = in_use.answer(matter, "worker1")
-    by = people.actor(matter.reporter_id, in_use.now)
+    service_request = in_use.report("other", "灯不亮", who="worker1", stranger=Stranger("王小明"))
+    assert service_request.helper_id == in_use.as_("worker1").id
+    service_request = in_use.answer(service_request, "worker1")
+    by = people.actor(service_request.reporter_id, in_use.now)
     assert by is not None
     with refused("matter_own_answer"), begin_write() as now:
-        reply_actions.confirm(by, matter, now, helper=in_use.as_("worker1"))
+        reply_actions.confirm(by, service_request, now, helper=in_use.as_("worker1"))
     with begin_write() as now:
-        reply_actions.confirm(by, in_use.read(matter), now, helper=in_use.as_("worker2"))
-    assert in_use.read(matter).state == "solved"
+        reply_actions.confirm(by, in_use.read(service_request), now, helper=in_use.as_("worker2"))
+    assert in_use.read(service_request).state == "solved"
 
 
 def test_another_community_s_worker_has_no_say(in_use: Reported) -> None:
-    matter = in_use.report("other", "灯不亮")
+    service_request = in_use.report("other", "灯不亮")
     with refused("not_allowed"), begin_write() as now:
-        handling_actions.answer(in_use.as_("worker9"), matter, "好了", now)
+        handling_actions.answer(in_use.as_("worker9"), service_request, "好了", now)
     with refused("not_allowed"), begin_write() as now:
-        handling_actions.show(in_use.as_("worker9"), matter, now)
+        handling_actions.show(in_use.as_("worker9"), service_request, now)
 
 
 def test_a_project_judged_not_solved_opens_one_matter(in_use: Reported) -> None:
     for _again in range(2):
         with begin_write() as now:
             evaluation_hooks.project_judged_unsolved.emit(in_use.project, CLOCK_ACTOR, now)
-    matters = db.session.scalars(db.select(Matter)).all()
-    assert [(m.kind, m.office, m.reporter_id) for m in matters] == [
+    service_requests = db.session.scalars(db.select(Matter)).all()
+    assert [(m.kind, m.office, m.reporter_id) for m in service_requests] == [
         ("unsolved", "worker", in_use.as_("resident01").id)
     ]
     assert told(in_use, "officer", "请您一起留意")
-    matter = in_use.solved(in_use.answer(matters[0], "worker1"), "resident01")
-    assert matter.state == "solved"
+    service_request = in_use.solved(in_use.answer(service_requests[0], "worker1"), "resident01")
+    assert service_request.state == "solved"
     assert queries.open_defects(in_use.project.id) == []
 
 
@@ -356,11 +372,11 @@ def test_an_answer_to_somebody_else_casts_no_doubt_on_what_was_confirmed(in_use:
 
 
 def test_the_doctor_finds_what_nobody_confirmed(in_use: Reported) -> None:
-    matter = in_use.solved(in_use.answer(in_use.report(), "contractor1"))
+    service_request = in_use.solved(in_use.answer(in_use.report(), "contractor1"))
     assert list(solved_by_reporter()) == []
     db.session.execute(db.text("DROP TRIGGER matter_turn_fixed"))
     db.session.execute(db.text("UPDATE matter_turn SET by_id = 1 WHERE act = 'confirm'"))
-    assert [matter.code in finding.what for finding in solved_by_reporter()] == [True]
+    assert [service_request.code in finding.what for finding in solved_by_reporter()] == [True]
 
 
 def test_the_oldest_of_many_can_be_joined_too(in_use: Reported) -> None:

@@ -21,8 +21,8 @@ def sql(statement: str, **values: object) -> None:
         db.session.rollback()
 
 
-def refused(guard: str, statement: str, **values: object) -> None:
-    with pytest.raises(DBAPIError, match=guard):
+def refused(constraint: str, statement: str, **values: object) -> None:
+    with pytest.raises(DBAPIError, match=constraint):
         sql(statement, **values)
 
 
@@ -33,16 +33,18 @@ TURN = (
 
 
 def test_nobody_but_the_reporter_ends_it(in_use: Reported) -> None:
-    matter = in_use.report()
-    reporter, firm = matter.reporter_id, in_use.as_("contractor1").id
+    service_request = in_use.report()
+    reporter, contractor = service_request.reporter_id, in_use.as_("contractor1").id
     refused("matter_answered", "UPDATE matter SET state = 'answered'")
-    refused("matter_turn_reporter", TURN, matter=matter.id, act="answer", by=reporter, helper=None)
-    in_use.answer(matter, "contractor1")
+    refused("matter_turn_reporter", TURN, matter=service_request.id, act="answer", by=reporter, helper=None)
+    in_use.answer(service_request, "contractor1")
     refused("matter_answered", "UPDATE matter SET state = 'solved'")
-    for by in (firm, None):
-        refused("matter_turn_reporter", TURN, matter=matter.id, act="confirm", by=by, helper=None)
-    refused("matter_turn_reporter", TURN, matter=matter.id, act="confirm", by=reporter, helper=firm)
-    sql(TURN, matter=matter.id, act="confirm", by=reporter, helper=None)
+    for by in (contractor, None):
+        refused("matter_turn_reporter", TURN, matter=service_request.id, act="confirm", by=by, helper=None)
+    refused(
+        "matter_turn_reporter", TURN, matter=service_request.id, act="confirm", by=reporter, helper=contractor
+    )
+    sql(TURN, matter=service_request.id, act="confirm", by=reporter, helper=None)
     sql("UPDATE matter SET state = 'solved'")
     refused("matter_steps", "UPDATE matter SET state = 'silent'")
 

@@ -109,7 +109,9 @@ def test_a_named_residents_report_does_not_become_the_workers_own(in_use: Report
     signed_in(client, "worker1")
     sent = send(client, in_use, name="李阿婆", contact="3栋门口小卖部")
     assert sent.status_code == 422
-    assert all(one in text(sent) for one in ("请勾上这一项", "小卖部", '<details class="more" open>'))
+    assert all(
+        expected in text(sent) for expected in ("请勾上这一项", "小卖部", '<details class="more" open>')
+    )
     assert send(client, in_use).status_code == 303
 
 
@@ -118,9 +120,9 @@ def test_a_worker_enters_it_at_the_counter(in_use: Reported, client) -> None:
     sent = send(client, in_use, topic="other", helping="y", name="李阿婆", contact="3栋门口小卖部")
     page = text(client.get(sent.headers["Location"]))
     assert "请把查询码写给反映人" in page
-    matter = newest()
-    assert matter.helper_id == in_use.as_("worker1").id
-    address = f"/matters/{matter.code}"
+    service_request = newest()
+    assert service_request.helper_id == in_use.as_("worker1").id
+    address = f"/matters/{service_request.code}"
     assert "小卖部" in text(client.post(f"{address}/contact"))
     client.post(f"{address}/answer", data={"text": "已经换了灯泡"})
     assert (
@@ -130,15 +132,15 @@ def test_a_worker_enters_it_at_the_counter(in_use: Reported, client) -> None:
 
 @pytest.mark.each_database
 def test_each_finds_their_own(in_use: Reported, client) -> None:
-    matter = in_use.report()
-    for login, words in (("contractor1", "处理质保期内的问题"), ("resident05", "")):
+    service_request = in_use.report()
+    for login, task_text in (("contractor1", "处理质保期内的问题"), ("resident05", "")):
         page = text(signed_in(client, login).get("/desk"))
-        assert (f"/matters/{matter.code}" in page) == bool(words)
+        assert (f"/matters/{service_request.code}" in page) == bool(task_text)
     assert "座椅松了" in text(client.get("/matters/mine"))
-    in_use.answer(matter, "contractor1")
-    firm = projects.contractor_of(in_use.as_("contractor1").id)
-    assert firm is not None
-    assert "按时修好1件" in text(client.get(f"/contractors/{firm.credit_code}"))
+    in_use.answer(service_request, "contractor1")
+    contractor = projects.contractor_of(in_use.as_("contractor1").id)
+    assert contractor is not None
+    assert "按时修好1件" in text(client.get(f"/contractors/{contractor.credit_code}"))
     assert "解决了吗" in text(client.get("/desk"))
     for address in ("/c/FT-LH/matters", f"/projects/{in_use.code}/matters"):
         for show in ("", "?show=open", "?show=solved"):
@@ -147,8 +149,8 @@ def test_each_finds_their_own(in_use: Reported, client) -> None:
 
 
 def test_what_was_reported_may_be_hidden_by_the_rules_of_conduct(in_use: Reported, client) -> None:
-    matter = in_use.report(text="承接单位的人都是混蛋")
-    page = text(signed_in(client, "resident06").get(f"/matters/{matter.code}"))
+    service_request = in_use.report(text="承接单位的人都是混蛋")
+    page = text(signed_in(client, "resident06").get(f"/matters/{service_request.code}"))
     report = re.search(r'href="(/words/[^"]+/report)"', page)
     assert report
     client.post(report[1], data={"ground": "insult", "text": "骂人"})
@@ -156,7 +158,7 @@ def test_what_was_reported_may_be_hidden_by_the_rules_of_conduct(in_use: Reporte
     signed_in(client, "moderator").post(
         f"/words/reviews/{review}/decide", data={"outcome": "hide", "ground": "insult", "reason": "骂人"}
     )
-    page = text(in_use.app.test_client().get(f"/matters/{matter.code}"))
+    page = text(in_use.app.test_client().get(f"/matters/{service_request.code}"))
     assert "混蛋" not in page
     assert "已隐藏" in page
 
@@ -167,7 +169,9 @@ def test_a_photo_is_hidden_with_its_words_and_comes_back_with_them(in_use: Repor
     here, visitor = f"/matters/{newest().code}", in_use.app.test_client()
     in_use.answer(newest(), "contractor1")
     page = text(signed_in(client, "resident06").get(here))
-    photo, report = (re.findall(one, page)[0] for one in (r"/files/[\w-]+/480", r"/words/[\w-]+/report"))
+    photo, report = (
+        re.findall(pattern, page)[0] for pattern in (r"/files/[\w-]+/480", r"/words/[\w-]+/report")
+    )
     client.post(report, data={"ground": "personal", "text": "拍到了门牌"})
     with counted() as statements:
         assert visitor.get(photo).status_code == 200
@@ -197,13 +201,13 @@ def test_the_auditors_list_of_files_does_not_tell_what_nobody_has_seen_yet(in_us
 
 
 def test_pages_ask_little(in_use: Reported, client) -> None:
-    matter = in_use.report()
+    service_request = in_use.report()
     for n in range(6):
         in_use.report("other", f"第{n}件", who=f"resident{10 + n}")
-    firm = projects.contractor_of(in_use.as_("contractor1").id)
+    contractor = projects.contractor_of(in_use.as_("contractor1").id)
     addresses = (
-        f"/contractors/{firm.credit_code if firm else ''}",
-        f"/matters/{matter.code}",
+        f"/contractors/{contractor.credit_code if contractor else ''}",
+        f"/matters/{service_request.code}",
         f"/matters/new?about={in_use.code}",
         f"/projects/{in_use.code}/matters",
         "/c/FT-LH/matters",
@@ -214,9 +218,9 @@ def test_pages_ask_little(in_use: Reported, client) -> None:
             signed_in(visitor, login)
         for address in addresses:
             visitor.get(address)
-            with counted() as asked:
+            with counted() as statements:
                 assert visitor.get(address).status_code == 200
-            assert len(asked) <= most, (login, address, asked)
+            assert len(statements) <= most, (login, address, statements)
 
 
 def test_the_demo_s_neighbours_find_their_way(in_use: Reported) -> None:
@@ -282,12 +286,12 @@ def test_only_what_keeps_the_limit_is_offered_for_joining(in_use: Reported, topi
 
 
 def test_what_the_firm_itself_reported_is_not_passed_to_it(in_use: Reported) -> None:
-    visits, matter = Visits(in_use.app, in_use.clock), in_use.report(who="contractor1")
-    at, due = f"/matters/{matter.code}", matter.due_at
+    visits, service_request = Visits(in_use.app, in_use.clock), in_use.report(who="contractor1")
+    at, due = f"/matters/{service_request.code}", service_request.due_at
     in_use.pass_days(2)
-    said = visits.sends("worker1", f"{at}/pass-on", 409, **{"on-text": "请承接单位修"})
-    assert "承接单位的经办人是这件事的反映人" in said
-    assert (in_use.read(matter).office, in_use.read(matter).due_at) == ("worker", due)
+    response = visits.sends("worker1", f"{at}/pass-on", 409, **{"on-text": "请承接单位修"})
+    assert "承接单位的经办人是这件事的反映人" in response
+    assert (in_use.read(service_request).office, in_use.read(service_request).due_at) == ("worker", due)
     assert f"{at}/pass-on" not in visits.opens("worker1", at).html
 
 
@@ -300,14 +304,19 @@ def test_the_counter_takes_her_reply_about_a_project_and_keeps_honesty_to_who_wr
     entry = people.roll(in_use.founded.community)[45]
     visits, counter = Visits(in_use.app, in_use.clock), f"/c/FT-LH/counter/{entry.code}"
     money = in_use.report("honesty", "账目不对", who="worker1", resident=entry).code
-    matter = in_use.answer(in_use.report("other", "灯不亮", who="worker1", resident=entry), "worker1")
+    service_request = in_use.answer(
+        in_use.report("other", "灯不亮", who="worker1", resident=entry), "worker1"
+    )
     assert [who for who in ("worker1", "worker2", "admin") if money in visits.sees(who, counter)] == [
         "worker1"
     ]
     visits.presses(
-        "worker2", visits.opens("worker2", counter).link(f"/matters/{matter.code}"), "/reply", solved="yes"
+        "worker2",
+        visits.opens("worker2", counter).link(f"/matters/{service_request.code}"),
+        "/reply",
+        solved="yes",
     )
-    assert in_use.read(matter).state == "solved"
+    assert in_use.read(service_request).state == "solved"
 
 
 def test_who_may_not_call_a_matter_too_dear_is_not_offered_to(in_use: Reported) -> None:
@@ -323,8 +332,8 @@ def test_hidden_words_on_money_lead_only_who_wrote_them_down_to_their_reporter(
 ) -> None:
     visits = Visits(in_use.app, in_use.clock)
     entry = entry_of(add(visits, phone=""))
-    matter = in_use.report(topic, "管账的都是混蛋", who="worker1", resident=entry)
-    page = visits.opens("resident06", f"/matters/{matter.code}").html
+    service_request = in_use.report(topic, "管账的都是混蛋", who="worker1", resident=entry)
+    page = visits.opens("resident06", f"/matters/{service_request.code}").html
     report = re.findall(r"/words/[\w-]+/report", page)[0]
     visits.presses("resident06", report, "/report", ground="insult", text="骂人")
     review = "/words/reviews/" + db.session.execute(db.text("SELECT token FROM words_review")).scalar_one()

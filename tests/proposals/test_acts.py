@@ -36,10 +36,10 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     """The act is refused with this code, and nothing is left of it."""
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -289,7 +289,7 @@ def test_one_appeal_leads_back_by_a_supplement(story: Story) -> None:
     refused("appeal_used", lambda now: screening_actions.appeal(story.as_("resident01"), proposal, "请", now))
     place = proposal.place_id
     due = cycle_hooks.list_due_motions("proposal.readmit", place, story.now)
-    assert [one.subject for one in due] == [proposal.ref]
+    assert [motion.subject for motion in due] == [proposal.ref]
     story.pass_days(10)
     assert any(cycle_hooks.check_cycle_unfinished.emit(story.cycle_id))
     with begin_write() as now:
@@ -356,8 +356,8 @@ def test_withdrawing_is_public_once_submitted(story: Story) -> None:
 @pytest.mark.database_specific
 def test_steps_of_one_instant_are_told_as_they_were_taken(story: Story) -> None:
     steps = page_queries.past(story.screened().id)
-    assert len({one.at for one in steps}) == 1
-    assert [one.act for one in steps] == ["proposal.submit", "proposal.second", "proposal.screen_in"]
+    assert len({step.at for step in steps}) == 1
+    assert [step.act for step in steps] == ["proposal.submit", "proposal.second", "proposal.screen_in"]
 
 
 def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
@@ -370,11 +370,11 @@ def test_a_deferred_one_is_carried_with_its_seconds(story: Story) -> None:
     refused("not_author", lambda now: actions.carry(story.as_("resident02"), proposal, cycle, now))
     with begin_write() as now:
         proposal.organisation, proposal.survey_answers = "长者协会", 40
-        made = actions.carry(story.as_("resident01"), proposal, cycle, now)
-    assert (made.code, made.state, made.seconds) == ("FT-LH-2027-001", "seconded", 5)
-    assert made.carried_from_id == proposal.id
-    assert (made.organisation, made.survey_answers) == ("长者协会", 40)
-    assert queries.text_hash(made.id, 1) == queries.text_hash(proposal.id, 1)
+        carried = actions.carry(story.as_("resident01"), proposal, cycle, now)
+    assert (carried.code, carried.state, carried.seconds) == ("FT-LH-2027-001", "seconded", 5)
+    assert carried.carried_from_id == proposal.id
+    assert (carried.organisation, carried.survey_answers) == ("长者协会", 40)
+    assert queries.text_hash(carried.id, 1) == queries.text_hash(proposal.id, 1)
     refused("already_carried", lambda now: actions.carry(story.as_("resident01"), proposal, cycle, now))
 
 

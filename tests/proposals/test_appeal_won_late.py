@@ -42,12 +42,12 @@ def test_it_is_deferred_its_author_hears_why_and_carries_it_on(story: Story, cli
     story.selected()
     late = readmit(story, late)
     assert late.state == "deferred"
-    assert [one.kind for one in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
+    assert [entry.kind for entry in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
     page = client.get(f"/proposals/{late.code}").text
     assert ("已经计票，所以顺延" in page, "还缺" in page) == (True, False)
     client.post("/sign-in", data={"login": "resident20", "password": PASSWORD})
-    told = client.get("/letters").text
-    assert ("已经计票，所以顺延" in told, "开始商议，请留意" in told) == (True, False)
+    inbox_text = client.get("/letters").text
+    assert ("已经计票，所以顺延" in inbox_text, "开始商议，请留意" in inbox_text) == (True, False)
     following = opened(story.founded, story.now, year=2027).id
     story.pass_days(14)
     with begin_write() as now:

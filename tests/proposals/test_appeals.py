@@ -50,7 +50,7 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
     waiting = [i for i in desk_queries.desk(moderator, story.now) if i.what == desk_queries.HEAR]
     assert [i.deadline for i in waiting] == [until]
     due = cycle_hooks.list_due_motions("proposal.readmit", proposal.place_id, story.now)
-    assert [one.subject for one in due] == [proposal.ref]
+    assert [motion.subject for motion in due] == [proposal.ref]
     assert journal_hooks.find_interested_people("proposal", proposal.id) == {
         proposal.author_id
     }  # told when the session is called
@@ -63,8 +63,8 @@ def test_the_councils_clock(story: Story, client: Client) -> None:
         story.pass_days(1)
     story.pass_days(2)
     assert overdue() == [proposal.code]  # once
-    told = list(db.session.scalars(sa.select(Letter.msgid).where(Letter.person_id == moderator.id)))
-    assert told.count(notifications.APPEAL_WAITS) == 1
+    messages = list(db.session.scalars(sa.select(Letter.msgid).where(Letter.person_id == moderator.id)))
+    assert messages.count(notifications.APPEAL_WAITS) == 1
     assert "议事会逾期没有决定" in client.get(f"/proposals/{proposal.code}").text
     # late is not lost: the council decides it all the same, and the cycle waits for it
     assert queries.appeal_open(story.cycle_id)
@@ -94,9 +94,9 @@ def test_only_the_clock_notes_it(story: Story) -> None:
     with begin_write() as now:
         screening_actions.appeal(story.as_("resident01"), proposal, "不服。", now)
     for who in ("moderator", "officer", "district", "admin"):
-        for do in (appeal_actions.remind, appeal_actions.note_overdue):
+        for action in (appeal_actions.remind, appeal_actions.note_overdue):
             with pytest.raises(Refused) as caught, begin_write() as now:
-                do(story.as_(who), proposal, now, now)
+                action(story.as_(who), proposal, now, now)
             assert caught.value.refusal.code == "not_allowed"
 
 
@@ -110,8 +110,10 @@ def test_who_is_called_late_after_an_outage_has_it_named(story: Story, down: tim
         with begin_write() as now:
             uptime_actions.beat(CLOCK_ACTOR, True, now)
     tick(story.app)
-    [entry] = [one for one in log.entries_of(proposal.ref) if one.kind == "proposal.overdue"]
+    [entry] = [
+        candidate for candidate in log.entries_of(proposal.ref) if candidate.kind == "proposal.overdue"
+    ]
     visits = Visits(story.app, story.clock)
-    said = visits.sees("", f"/disclosures/QH/{entry.index}")
-    assert "由街道专员办结，尚未办结" in said
-    assert (f"系统从{moment(until - down / 2)}到{moment(until + down / 2)}无法访问" in said) is named
+    page = visits.sees("", f"/disclosures/QH/{entry.index}")
+    assert "由街道专员办结，尚未办结" in page
+    assert (f"系统从{moment(until - down / 2)}到{moment(until + down / 2)}无法访问" in page) is named

@@ -45,34 +45,35 @@ def correct(story: Story, proposal: Proposal, login: str = "resident01", **chang
 
 
 def test_anything_until_somebody_seconds_it(story: Story) -> None:
-    made = story.submitted()
-    assert correct(story, made, title="完全另一件事", estimate=Money.yuan(5_000)) == "完全另一件事"
-    assert correct(story, made, title="完全另一件事", estimate=Money.yuan(5_000)) == "unchanged"
-    assert correct(story, made, "resident02", title="别人的") == "not_author"
-    assert correct(story, made, estimate=Money.yuan(90_000_000)) == "over_cap"
-    assert [queries.version(made.id, n).title for n in (1, 2)] == [TEXT.title, "完全另一件事"]
+    proposal = story.submitted()
+    assert correct(story, proposal, title="完全另一件事", estimate=Money.yuan(5_000)) == "完全另一件事"
+    assert correct(story, proposal, title="完全另一件事", estimate=Money.yuan(5_000)) == "unchanged"
+    assert correct(story, proposal, "resident02", title="别人的") == "not_author"
+    assert correct(story, proposal, estimate=Money.yuan(90_000_000)) == "over_cap"
+    assert [queries.version(proposal.id, n).title for n in (1, 2)] == [TEXT.title, "完全另一件事"]
 
 
 def test_then_only_what_was_mistyped_until_it_is_screened(story: Story) -> None:
-    made = story.seconded()
-    assert correct(story, made, title=f"{TEXT.title}啊") == f"{TEXT.title}啊"
-    assert correct(story, made, estimate=Money.yuan(1)) == "more_than_typing"
+    proposal = story.seconded()
+    assert correct(story, proposal, title=f"{TEXT.title}啊") == f"{TEXT.title}啊"
+    assert correct(story, proposal, estimate=Money.yuan(1)) == "more_than_typing"
     assert (
-        correct(story, made, problem="完全不同的一段话，说的是另一个地方的另一件事情。") == "more_than_typing"
+        correct(story, proposal, problem="完全不同的一段话，说的是另一个地方的另一件事情。")
+        == "more_than_typing"
     )
     screened = story.screened(who="resident02", words=replace(TEXT, title="另一件"))
     assert correct(story, screened, "resident02", title="晚了") == "correct_too_late"
 
 
 def test_small_corrections_do_not_add_up_to_another_text(story: Story) -> None:
-    made = story.submitted()
-    assert correct(story, made, problem="灯坏了") == TEXT.title
+    proposal = story.submitted()
+    assert correct(story, proposal, problem="灯坏了") == TEXT.title
     story.pass_days(1)
     with begin_write() as now:
-        proposal_actions.second(story.as_("resident10"), made, now)
+        proposal_actions.second(story.as_("resident10"), proposal, now)
     story.pass_days(1)
-    assert correct(story, made, problem="灯坏了" + "一" * rules.MOST) == TEXT.title
-    assert correct(story, made, problem="灯坏了" + "一" * 2 * rules.MOST) == "more_than_typing"
+    assert correct(story, proposal, problem="灯坏了" + "一" * rules.MOST) == TEXT.title
+    assert correct(story, proposal, problem="灯坏了" + "一" * 2 * rules.MOST) == "more_than_typing"
 
 
 def test_a_letter_put_in_the_right_place_is_one_change() -> None:
@@ -84,18 +85,18 @@ def test_on_its_page(story: Story, client: Client) -> None:
     code = story.submitted().code
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     assert f"/proposals/{code}/correct" in client.get(f"/proposals/{code}").text
-    words = {name: value for name, value in TEXT.columns().items() if isinstance(value, str)}
-    told = words | {"title": "改好的标题", "estimate": "3000"}
-    assert client.post(f"/proposals/{code}/correct", data=told | {"title": ""}).status_code == 422
-    assert client.post(f"/proposals/{code}/correct", data=told).status_code == 303
+    fields = {name: value for name, value in TEXT.columns().items() if isinstance(value, str)}
+    data = fields | {"title": "改好的标题", "estimate": "3000"}
+    assert client.post(f"/proposals/{code}/correct", data=data | {"title": ""}).status_code == 422
+    assert client.post(f"/proposals/{code}/correct", data=data).status_code == 303
     assert "改好的标题" in client.get(f"/proposals/{code}").text
 
 
 def test_a_correction_that_comes_too_late_is_not_lost(story: Story, client: Client) -> None:
     at = f"/proposals/{story.screened().code}/correct"
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
-    words = {name: value for name, value in TEXT.columns().items() if isinstance(value, str)}
-    answer = client.post(at, data=words | {"problem": "写了很久的一段话", "estimate": "3000"})
+    fields = {name: value for name, value in TEXT.columns().items() if isinstance(value, str)}
+    answer = client.post(at, data=fields | {"problem": "写了很久的一段话", "estimate": "3000"})
     assert (answer.status_code, "不能在这里改字" in answer.text) == (409, True)
     assert "写了很久的一段话" in answer.text
     assert client.get(at).status_code == 409
@@ -131,11 +132,11 @@ def test_a_draft_sent_too_late_is_not_called_kept(story: Story, client: Client) 
     story.pass_days(1)
     client.post("/sign-in", data={"login": "resident01", "password": PASSWORD, "next": ""})
     typed = {"title": "楼道灯不亮", "problem": "晚上看不见台阶。", "save": "1"}
-    told = client.post(f"/proposals/{saved}/edit", data=typed)
-    assert told.status_code == 409
-    assert "刚才写的没有保存" in told.text
-    assert "晚上看不见台阶。" in told.text, "to take along"
-    assert f"/proposals/{saved}" in told.text
+    response = client.post(f"/proposals/{saved}/edit", data=typed)
+    assert response.status_code == 409
+    assert "刚才写的没有保存" in response.text
+    assert "晚上看不见台阶。" in response.text, "to take along"
+    assert f"/proposals/{saved}" in response.text
     assert client.post(new, data=typed).status_code == 303
     assert client.post(f"/proposals/{saved}/submit").headers["Location"] == f"/proposals/{saved}"
     page = client.get(f"/proposals/{saved}").text

@@ -45,9 +45,9 @@ def sign_in(client: Client, login: str) -> None:
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -105,14 +105,14 @@ def test_signatures_are_not_public(story: Story) -> None:
     proposal = story.deliberating()
     worker = story.as_("worker1")
     with begin_write() as now:
-        given = conditions.consent(worker, proposal, now)
-        condition_actions.record_promise(worker, proposal, given, now)
+        consent = conditions.consent(worker, proposal, now)
+        condition_actions.record_promise(worker, proposal, consent, now)
     bodies = [body.decode() for body in db.session.scalars(sa.select(ContentPart.body)) if body]
     assert any("三号院业主委员会" in body for body in bodies)
     assert not any("王主任" in body for body in bodies)
-    kept = db.session.get_one(File, given.file_id)
-    assert not kept.public
-    assert any(kept.sha256.hex() in body for body in bodies)
+    file = db.session.get_one(File, consent.file_id)
+    assert not file.public
+    assert any(file.sha256.hex() in body for body in bodies)
 
 
 def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: Story) -> None:
@@ -123,25 +123,25 @@ def test_what_was_promised_can_be_taken_back_before_the_list_is_frozen(story: St
     assert condition_queries.unmet(proposal) == []
     row = condition_queries.promise(proposal.id, "consent")
     assert row is not None
-    back = condition_actions.withdraw_promise
-    refused("not_allowed", lambda now: back(story.as_("resident01"), proposal, row, "改主意", now))
-    refused("reason_needed", lambda now: back(officer, proposal, row, " ", now))
+    withdraw = condition_actions.withdraw_promise
+    refused("not_allowed", lambda now: withdraw(story.as_("resident01"), proposal, row, "改主意", now))
+    refused("reason_needed", lambda now: withdraw(officer, proposal, row, " ", now))
     with begin_write() as now:
-        back(officer, proposal, row, "业主大会撤回同意。", now)
+        withdraw(officer, proposal, row, "业主大会撤回同意。", now)
     assert states(proposal)["consent"] == "withdrawn"
-    refused("withdrawn_already", lambda now: back(officer, proposal, row, "再一次", now))
+    refused("withdrawn_already", lambda now: withdraw(officer, proposal, row, "再一次", now))
     with pytest.raises(DatabaseError, match="proposal_conditions_met"), begin_write() as now:
         transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)
     proposal = proposals.by_id(proposal.id)
     with begin_write() as now:
-        given = conditions.consent(officer, proposal, now)
-        condition_actions.record_promise(officer, proposal, given, now)
+        consent = conditions.consent(officer, proposal, now)
+        condition_actions.record_promise(officer, proposal, consent, now)
     with begin_write() as now:
         transition_proposal(proposal, "ballot", by=CLOCK_ACTOR, at=now)
     row = condition_queries.promise(proposal.id, "maintainer")
     assert row is not None
-    refused("conditions_fixed", lambda now: back(officer, proposal, row, "太晚", now))
-    refused("conditions_fixed", lambda now: condition_actions.record_promise(officer, proposal, given, now))
+    refused("conditions_fixed", lambda now: withdraw(officer, proposal, row, "太晚", now))
+    refused("conditions_fixed", lambda now: condition_actions.record_promise(officer, proposal, consent, now))
     refused(
         "conditions_fixed",
         lambda now: risk_actions.assess_risk(officer, proposal, "办", conditions.SAFE, now),
@@ -191,7 +191,7 @@ def test_the_database_keeps_what_was_written(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
-    for statement, guard in (
+    for statement, constraint in (
         ("UPDATE written_promise SET who = '别人'", "written_promise_fixed"),
         ("UPDATE written_promise SET yearly_cost = 1 WHERE kind = 'maintainer'", "written_promise_fixed"),
         ("DELETE FROM written_promise", "written_promise_no_delete"),
@@ -209,7 +209,7 @@ def test_the_database_keeps_what_was_written(story: Story) -> None:
             "written_promise_signed",
         ),
     ):
-        with pytest.raises(DatabaseError, match=guard):
+        with pytest.raises(DatabaseError, match=constraint):
             db.session.execute(sa.text(statement))
         db.session.rollback()
 
@@ -218,15 +218,15 @@ def test_the_desk_and_d2_say_what_is_lacking(story: Story) -> None:
     proposal = story.advanced()
     facts = proposal_hooks.get_deliberation_facts([proposal.id])[proposal.id]
     assert [line["condition_state"] for line in facts["conditions"]] == ["missing"] * 4
-    assert [one["kind"] for one in facts["opinions"]] == ["feasibility", "price"]
-    by = condition_queries.freeze_by(story.cycle)
-    assert by is not None
+    assert [opinion["kind"] for opinion in facts["opinions"]] == ["feasibility", "price"]
+    deadline = condition_queries.freeze_by(story.cycle)
+    assert deadline is not None
     for who in ("officer", "worker1"):
         items = [i for i in desk_queries.desk(story.as_(who), story.now) if i.what == desk_queries.CONDITIONS]
-        assert [i.deadline for i in items] == [by]
+        assert [i.deadline for i in items] == [deadline]
         assert items[0].blocked == tuple(CONDITIONS.values())
     [own] = desk_queries.desk(story.as_("resident01"), story.now)
-    assert (own.what, own.deadline) == (desk_queries.CONSENT, by)
+    assert (own.what, own.deadline) == (desk_queries.CONSENT, deadline)
     with begin_write() as now:
         conditions.meet(story.as_("officer"), proposal, now)
     assert desk_queries.desk(story.as_("officer"), story.now) == []
@@ -235,9 +235,9 @@ def test_the_desk_and_d2_say_what_is_lacking(story: Story) -> None:
 
 def test_pages(story: Story, client: Client) -> None:
     proposal = story.deliberating()
-    here = f"/proposals/{proposal.code}"
+    url = f"/proposals/{proposal.code}"
     sign_in(client, "worker1")
-    assert client.get(f"{here}/conditions/beauty").status_code == 404
+    assert client.get(f"{url}/conditions/beauty").status_code == 404
     filled = {
         "party": "committee",
         "who": "三号院业委会",
@@ -245,47 +245,45 @@ def test_pages(story: Story, client: Client) -> None:
         "signed_by": "王某某",
         "signed_on": "2026-01-05",
     }
-    again = client.post(f"{here}/conditions/consent", data=filled)
+    again = client.post(f"{url}/conditions/consent", data=filled)
     assert again.status_code == 422
     assert "三号院业委会" in again.text
     assert "要附上" in again.text
     document = {"document": (BytesIO(picture(proposal.code, 1)), "a.jpg")}
-    assert client.post(f"{here}/conditions/consent", data={**filled, **document}).status_code == 303
+    assert client.post(f"{url}/conditions/consent", data={**filled, **document}).status_code == 303
     document = {"document": (BytesIO(picture(proposal.code, 2)), "b.jpg")}
     cost = {**filled, **document, "starts_on": "2026-12-01"}
     cost.pop("site")
-    assert client.post(f"{here}/conditions/maintainer", data=cost).status_code == 422
+    assert client.post(f"{url}/conditions/maintainer", data=cost).status_code == 422
     document = {"document": (BytesIO(picture(proposal.code, 2)), "b.jpg")}
     assert (
-        client.post(
-            f"{here}/conditions/maintainer", data={**cost, **document, "yearly_cost": "0"}
-        ).status_code
+        client.post(f"{url}/conditions/maintainer", data={**cost, **document, "yearly_cost": "0"}).status_code
         == 303
     )
-    assert client.get(f"{here}/conditions/consent/withdraw").status_code == 200
-    taken = client.post(f"{here}/conditions/consent/withdraw", data={"reason": "业主大会撤回。"})
+    assert client.get(f"{url}/conditions/consent/withdraw").status_code == 200
+    taken = client.post(f"{url}/conditions/consent/withdraw", data={"reason": "业主大会撤回。"})
     assert taken.status_code == 303
     sign_in(client, "resident02")
-    page = client.get(f"{here}/conditions").text
+    page = client.get(f"{url}/conditions").text
     assert "已收回" in page
     assert "王某某" not in page
     assert "还差 3 项" in page
-    assert "列入投票还差什么" in client.get(here).text
+    assert "列入投票还差什么" in client.get(url).text
     assert client.get("/c/FT-LH/2026/conditions").status_code == 200
-    assert client.post(f"{here}/conditions/consent", data=filled).status_code == 403
+    assert client.post(f"{url}/conditions/consent", data=filled).status_code == 403
 
 
 def test_a_document_that_a_refused_form_says_it_has_is_still_there(story: Story, client: Client) -> None:
-    here = f"/proposals/{story.deliberating().code}/conditions/consent"
+    url = f"/proposals/{story.deliberating().code}/conditions/consent"
     sign_in(client, "worker1")
     filled = {"party": "committee", "who": "三号院业委会", "site": "三号楼前", "signed_by": "王某某"}
-    document = {"document": (BytesIO(picture(here, 1)), "a.jpg")}
-    refused = client.post(here, data={**filled, **document, "signed_on": "2027-01-05"})
+    document = {"document": (BytesIO(picture(url, 1)), "a.jpg")}
+    refused = client.post(url, data={**filled, **document, "signed_on": "2027-01-05"})
     assert "已上传，不用再选" in refused.text
-    again = Page(here, refused.status_code, refused.text).form("/consent").values
-    assert client.post(here, data={**again, "signed_on": "2026-01-05"}).status_code == 303
-    kept = files.named()[-1]
-    assert sha256(storage.read(kept.token, kept.part)).digest() == kept.sha256
+    again = Page(url, refused.status_code, refused.text).form("/consent").values
+    assert client.post(url, data={**again, "signed_on": "2026-01-05"}).status_code == 303
+    file = files.named()[-1]
+    assert sha256(storage.read(file.token, file.part)).digest() == file.sha256
 
 
 def test_a_document_is_named_in_chinese_whatever_language_its_sender_reads(
@@ -304,16 +302,16 @@ def test_a_consent_is_not_recorded_for_another_text_than_its_form_showed(
     story: Story, client: Client
 ) -> None:
     proposal = story.deliberating()
-    here = f"/proposals/{proposal.code}/conditions/consent"
+    url = f"/proposals/{proposal.code}/conditions/consent"
     sign_in(client, "worker1")
-    opened = Page(here, 200, client.get(here).text).form("/consent").values
+    opened = Page(url, 200, client.get(url).text).form("/consent").values
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, location="五号楼前"), now)
     filled = {"party": "committee", "who": "业委会", "site": "三号楼前", "signed_by": "王某某"}
-    document = {"document": (BytesIO(picture(here, 1)), "a.jpg"), "signed_on": "2026-01-05"}
-    stale = client.post(here, data={**opened, **filled, **document})
+    document = {"document": (BytesIO(picture(url, 1)), "a.jpg"), "signed_on": "2026-01-05"}
+    stale = client.post(url, data={**opened, **filled, **document})
     assert stale.status_code == 409
     assert not condition_queries.promises(proposal.id)
-    again = Page(here, stale.status_code, stale.text).form("/consent").values
-    assert client.post(here, data=again).status_code == 303
+    again = Page(url, stale.status_code, stale.text).form("/consent").values
+    assert client.post(url, data=again).status_code == 303
     assert [row.version for row in condition_queries.promises(proposal.id)] == [2]

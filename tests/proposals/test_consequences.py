@@ -50,9 +50,9 @@ YES = Ruling(True, "福田坊街办纪〔2026〕12号", date(2026, 6, 1), "")
 NO = replace(YES, approved=False, ground="safety", reason="不符合消防强制性标准。")
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -86,9 +86,9 @@ def test_d1_substance_owes_a_new_version_then_a_supplement(story: Story, client:
     proposal = queries.by_id(proposal.id)
     assert proposal.state == "screened_in"
     refused("not_author", lambda now: text_actions.amend(story.as_("resident02"), proposal, BETTER, now))
-    desk = desk_queries.desk(story.as_("resident01"), story.now)
-    assert [item.what for item in desk] == [desk_queries.AMEND]
-    until = last_minute(desk[0].deadline)
+    tasks = desk_queries.desk(story.as_("resident01"), story.now)
+    assert [item.what for item in tasks] == [desk_queries.AMEND]
+    until = last_minute(tasks[0].deadline)
     first = f'<p class="lede">异议成立，等提案人最迟{until}修改文本；改好以后补充公示，在那之前不往下走。</p>'
     assert first in client.get(f"/proposals/{proposal.code}").text
     with begin_write() as now:
@@ -122,8 +122,8 @@ def test_d2_substance_needs_text_opinion_and_vote_anew(story: Story) -> None:
     assert proposal.state == "deliberating"
     assert not deliberation.may_advance(proposal)
     for path in ("/letters", f"/proposals/{proposal.code}"):
-        said = Visits(story.app, story.clock).sees("resident01", path)
-        assert ("补充公示" in said, "再由议事会表决" in said) == (False, True)
+        page = Visits(story.app, story.clock).sees("resident01", path)
+        assert ("补充公示" in page, "再由议事会表决" in page) == (False, True)
     moderator = story.as_("moderator")
     refused(
         "rerun_pending",
@@ -167,8 +167,8 @@ def test_d3_substance_defers_and_nobody_moves_up(story: Story, client: Client) -
     upheld(story, proposal, "D3", "substance")
     assert proposal.state == "deferred"
     assert "对决议公开的异议成立，所以顺延；钱留在年度资金" in client.get(f"/proposals/{proposal.code}").text
-    told = select(LogEntry.sentence).where(LogEntry.kind == "proposal.moved").order_by(LogEntry.index.desc())
-    assert "因对决议公开的异议成立而顺延" in db.session.scalar(told.limit(1))
+    query = select(LogEntry.sentence).where(LogEntry.kind == "proposal.moved").order_by(LogEntry.index.desc())
+    assert "因对决议公开的异议成立而顺延" in db.session.scalar(query.limit(1))
     refused("wrong_state", lambda now: decision_actions.decide(story.as_("officer"), proposal, YES, now))
 
 
@@ -260,7 +260,7 @@ def test_the_district_is_asked_once(story: Story) -> None:
         decision_actions.decide(story.as_("officer"), proposal, NO, now)
     assert proposal.state == "refused"
     due = cycle_hooks.list_due_motions("proposal.ask_district", proposal.place_id, story.now)
-    assert [one.subject for one in due] == [proposal.ref]
+    assert [motion.subject for motion in due] == [proposal.ref]
     refused(
         "wrong_state",
         lambda now: decision_actions.decide_finally(story.as_("district"), proposal, YES, now),
@@ -328,17 +328,17 @@ def test_an_officers_own_proposal_is_not_on_their_desk_to_be_judged(story: Story
         district = places.place("FT")
         give_role(story.as_("admin"), district, proposal.author_id, "officer", now.date(), None, now)
 
-    def asked(desk: Callable[..., list[DeskItem]], what: str) -> list[bool]:
-        desks = (desk(story.as_(who), story.now) for who in ("resident01", "officer"))
-        return [what in [item.what for item in one] for one in desks]
+    def has_task(list_tasks: Callable[..., list[DeskItem]], title: str) -> list[bool]:
+        task_lists = (list_tasks(story.as_(who), story.now) for who in ("resident01", "officer"))
+        return [title in [item.what for item in tasks] for tasks in task_lists]
 
-    assert asked(desk_queries.desk, desk_queries.SCREEN) == [False, True]
+    assert has_task(desk_queries.desk, desk_queries.SCREEN) == [False, True]
     page = f"/proposals/{proposal.code}/screening"
     assert "应当回避" in Visits(story.app, story.clock).sees("resident01", page, 403)
     with begin_write() as now:
         screening_actions.screen(story.as_("officer"), proposal, True, None, "符合", now)
     story.pass_until(proposal, "deliberating")
-    assert asked(discussion_desk.desk, discussion_desk.GIVE) == [False, True]
+    assert has_task(discussion_desk.desk, discussion_desk.GIVE) == [False, True]
 
 
 def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> None:
@@ -365,8 +365,8 @@ def test_the_author_of_what_was_merged_into_it_does_not_decide(story: Story) -> 
         )
     story.pass_days(20)
     refused("own_interest", lambda now: decision_actions.decide(story.as_("resident02"), proposal, YES, now))
-    desks = (desk_queries.desk(story.as_(who), story.now) for who in ("resident02", "officer"))
-    assert [desk_queries.DECIDE in [item.what for item in desk] for desk in desks] == [False, True]
+    task_lists = (desk_queries.desk(story.as_(who), story.now) for who in ("resident02", "officer"))
+    assert [desk_queries.DECIDE in [item.what for item in tasks] for tasks in task_lists] == [False, True]
     visits, page = Visits(story.app, story.clock), f"/proposals/{proposal.code}/decision"
     assert "应当回避" in visits.sees("resident02", page, 403)
     assert "公布决定" in visits.sees("officer", page)
@@ -379,9 +379,9 @@ def test_an_author_stays_one_through_two_mergers(story: Story) -> None:
     first, second, third = (story.screened(True, OTHER, f"resident0{n}") for n in (2, 3, 4))
     story.advanced()
     with begin_write() as now:
-        for part, whole in ((first, second), (second, third)):
-            part.merged_into_id = whole.id
-            transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
+        for part, target in ((first, second), (second, third)):
+            part.merged_into_id = target.id
+            transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=target.code)
     assert page_queries.authors_of([first.id, third.id]) == {
         first.id: {first.author_id},
         third.id: {first.author_id, second.author_id, third.author_id},

@@ -44,18 +44,18 @@ def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
     proposal = story.selected(over=False)
     page = f"/proposals/{proposal.code}"
 
-    def line(login):
+    def approval_task(login):
         return next(iter(desk_lines(story.as_(login), story.now, "审定：")), None)
 
-    assert (line("officer")["waits"], line("officer")["deadline"]) == (True, None)
+    assert (approval_task("officer")["waits"], approval_task("officer")["deadline"]) == (True, None)
     sign_in(client, "officer")
     assert "还不能审定" in client.get(f"{page}/decision").text
-    while line("officer")["waits"]:
+    while approval_task("officer")["waits"]:
         story.pass_days(1)
-    until = line("officer")["deadline"]
+    until = approval_task("officer")["deadline"]
     story.clock.move_to(until - timedelta(seconds=1))
-    assert not line("officer")["late"]
-    assert line("district") is None
+    assert not approval_task("officer")["late"]
+    assert approval_task("district") is None
     with pytest.raises(Refused) as early, begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, YES, now)
     assert early.value.refusal.code == "not_yet_overdue"
@@ -64,8 +64,8 @@ def test_the_time_to_approve_runs_from_the_end_of_the_notice(story, client):
     assert f"等待街道审定，{last_minute(until)}前办结" in client.get(page).text
 
     story.clock.move_to(until)
-    assert line("officer")["late"]
-    assert line("district")["deadline"] == until
+    assert approval_task("officer")["late"]
+    assert approval_task("district")["deadline"] == until
     assert "已经逾期" in client.get(page).text
     with begin_write() as now:
         decision_actions.decide(story.as_("district"), proposal, YES, now)
@@ -123,7 +123,7 @@ def test_a_session_called_for_after_that_time_is_to_be_moved(story):
     until = decision_actions.ask_until(proposal)
     with begin_write() as now:
         session = convening.convene(chair, story.founded.place(), until + timedelta(hours=19), "二楼", now)
-    assert [one["deadline"] for one in desk_lines(chair, story.now, "请改期")] == [until - AHEAD]
+    assert [task["deadline"] for task in desk_lines(chair, story.now, "请改期")] == [until - AHEAD]
     assert desk_lines(chair, until - AHEAD, "请改期") == [], "too late to move it in time"
     with begin_write() as now:
         moving.move(chair, session, until - timedelta(hours=5), "二楼", "", "赶在期限以前", now)

@@ -43,16 +43,16 @@ def test_doctor_names_a_list_that_was_changed(story, forged):
     story.submitted()
     with begin_write():
         db.session.execute(sa.text(forged))
-    assert [one.check for one in checks.listed()] == [checks.LISTED]
+    assert [finding.check for finding in checks.listed()] == [checks.LISTED]
 
 
 def test_an_urgent_order_that_was_stopped_is_neither_received_nor_withdrawn(inside, clock, founded):
-    here = Neighbourhood(inside, clock, founded).listed()
-    here.begin()
-    matter, visits = here.trouble("井盖没了"), Objecting(here)
+    neighbourhood = Neighbourhood(inside, clock, founded).listed()
+    neighbourhood.begin()
+    report, visits = neighbourhood.trouble("井盖没了"), Objecting(neighbourhood)
     why = {"why": "会有人摔倒", "wish": "换一个井盖", "kind": "works", "estimate": "1200"}
-    visits.sends("officer", f"/matters/{matter.code}/urgent", **{f"urgent-{k}": v for k, v in why.items()})
-    order = queries.by_id(here.read(matter).proposal_id)
+    visits.sends("officer", f"/matters/{report.code}/urgent", **{f"urgent-{k}": v for k, v in why.items()})
+    order = queries.by_id(neighbourhood.read(report).proposal_id)
     visits.decides(visits.takes_up(visits.objects("resident02", newest(order, "E8"), order.code)))
     page = visits.sees("", "/c/FT-LH/2026/proposals")
     assert "一共收到 0 件提案" in page

@@ -25,31 +25,31 @@ def test_the_last_of_many_reaches_every_desk(story, client):
     *first, last = many
     worker, officer = story.as_("worker1"), story.as_("officer")
 
-    def listed(desk, actor):
-        return [item.args["code"] for item in desk(actor, story.now)]
+    def task_codes(list_tasks, actor):
+        return [item.args["code"] for item in list_tasks(actor, story.now)]
 
     client.post("/sign-in", data={"login": "officer", "password": PASSWORD})
     page = client.get("/desk").text
     assert f"至少有 {MOST} 项待办" in page
     assert f"只列最急的 {MOST} 件" in page
-    assert listed(desk_queries.desk, officer) == [one.code for one in first]
+    assert task_codes(desk_queries.desk, officer) == [proposal.code for proposal in first]
 
     with begin_write() as now:
-        for one in first:
-            screening.prepare_screening(worker, one, None, "没有发现问题。", now)
-    assert listed(desk_queries.desk, worker) == [last.code]
+        for proposal in first:
+            screening.prepare_screening(worker, proposal, None, "没有发现问题。", now)
+    assert task_codes(desk_queries.desk, worker) == [last.code]
 
     with begin_write() as now:
-        for one in many:
-            screening.screen(officer, one, True, None, "形式要件齐备。", now)
+        for proposal in many:
+            screening.screen(officer, proposal, True, None, "形式要件齐备。", now)
     assert "至少有" not in client.get("/desk").text
     story.pass_until(last, "deliberating")
     with begin_write() as now:
-        for one in first:
-            conditions.lawful(officer, one, now)
+        for proposal in first:
+            conditions.lawful(officer, proposal, now)
     counsel = replace(officer, holdings=(Holding("counsel", 0, last.path),))
-    assert listed(discussion.desk, counsel) == [last.code]
-    assert len(listed(discussion.desk, officer)) == len(many)
+    assert task_codes(discussion.desk, counsel) == [last.code]
+    assert len(task_codes(discussion.desk, officer)) == len(many)
 
 
 def test_two_roles_make_one_line(story):

@@ -61,7 +61,7 @@ def test_the_author_gets_back_the_days_to_rewrite_after_each_outage(story: Story
         assert until > story.now
         assert f"最迟{last_minute(until)}修改文本" in sees(story, "", f"/proposals/{proposal.code}")
         assert f"文本的期限顺延到{last_minute(until)}" in sees(story, "resident01", "/letters")
-        assert [one.deadline for one in desk_queries.desk(story.as_("resident01"), story.now)] == [until]
+        assert [task.deadline for task in desk_queries.desk(story.as_("resident01"), story.now)] == [until]
     story.clock.move_to(until)
     assert state_after_tick(story, proposal) == "lapsed"
 

@@ -22,23 +22,23 @@ def test_no_page_shows_it_to_others(story, client, end):
     if end:
         with begin_write() as now:
             end(CLOCK_ACTOR if end is actions.lapse else story.as_("resident01"), draft, now)
-    given = {"code": draft.code, "kind": "proposal", "number": 1, "token": "x"}
-    given |= {"promise_kind": "consent", "opinion_kind": "price"}
+    url_args = {"code": draft.code, "kind": "proposal", "number": 1, "token": "x"}
+    url_args |= {"promise_kind": "consent", "opinion_kind": "price"}
     addresses = [
-        (method, rule.build({name: given[name] for name in rule.arguments})[1])
+        (method, rule.build({name: url_args[name] for name in rule.arguments})[1])
         for rule in story.app.url_map.iter_rules()
         for method in sorted(rule.methods & {"GET", "POST"})
-        if "code" in rule.arguments and rule.arguments <= set(given)
+        if "code" in rule.arguments and rule.arguments <= set(url_args)
         if "proposal" in rule.rule or "kind" in rule.arguments
     ]
 
-    def showing(login, methods=("GET", "POST")):
+    def urls_showing_draft(login, methods=("GET", "POST")):
         client.post("/sign-out")
         client.post("/sign-in", data={"login": login, "password": PASSWORD})
         ask = {"GET": client.get, "POST": client.post}  # a form sent empty comes back on its page
         return [to for how, to in addresses if how in methods and TITLE.encode() in ask[how](to).data]
 
-    assert f"/proposals/{draft.code}" in showing("resident01", ["GET"])
+    assert f"/proposals/{draft.code}" in urls_showing_draft("resident01", ["GET"])
     links = re.findall(r'href="(/proposals/[^"#]*)', client.get(f"/proposals/{draft.code}").text)
     assert [link for link in links if client.get(link).status_code >= 400] == []
-    assert [(other, address) for other in OTHERS for address in showing(other)] == []
+    assert [(other, address) for other in OTHERS for address in urls_showing_draft(other)] == []

@@ -59,9 +59,9 @@ def in_force(code: str, kind: str = "D3") -> Notice:
 def goes_on(code: str, notice: Notice) -> bool:
     """What the log says when the notice is over."""
     entries = notices.entries_of(queries.by_code(code).ref)
-    ended = [showing.sentence(one) for one in entries if one.kind == "notice.released"]
-    [said] = [one for one in ended if f"{notice.code}期满" in one]
-    return "可以进入下一步" in said
+    ended = [showing.sentence(entry) for entry in entries if entry.kind == "notice.released"]
+    [release_text] = [sentence for sentence in ended if f"{notice.code}期满" in sentence]
+    return "可以进入下一步" in release_text
 
 
 def selected_anew(year: Story) -> tuple[Notice, str]:
@@ -98,13 +98,13 @@ def test_corrections_in_a_later_log_of_notices_that_are_withheld_lead_to_approva
     withheld(year, d2)
     voids.uphold(year, voids.object_to(year, d2), "fact")
     notice, wins, _ = result(year)
-    made = voids.object_to(year, notice, wins)
+    objection = voids.object_to(year, notice, wins)
     withheld(year, notice)
     year.to(year.clock.now())
     last = heads.last_signed(heads.head())
     with begin_write() as now:
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", last, "example.org", now)
-    voids.uphold(year, made, "fact")
+    voids.uphold(year, objection, "fact")
     year.to(in_force(wins).gate_unconfirmed_at)
     voids.approve(year, wins)
     assert (wins, queries.by_code(wins).state, [*checks.gates()]) == (code, "approved", [])
@@ -149,7 +149,7 @@ def forced(year: Story, code: str) -> list[str]:
         for name in TRIGGERS:
             db.session.execute(sa.text(f"DROP TRIGGER IF EXISTS {name}"))
         journal.apply_transition(queries.by_code(code), MACHINE, "approve", by=CLOCK_ACTOR, at=now)
-    return [one.what.partition(": ")[2] for one in checks.gates()]
+    return [finding.what.partition(": ")[2] for finding in checks.gates()]
 
 
 FOUND = ["proposal.approve was taken, though the D3 in force had never let it go"]
@@ -177,8 +177,8 @@ def test_doctor_finds_nothing_in_a_review_after_a_correction_that_was_set_aside(
         decision_actions.decide(year.actor("officer"), queries.by_code(wins), no, now)
         decision_actions.asked(queries.by_code(wins).id, True, year.actor("moderator"), now)
     visits = Objecting(year)
-    letters = [visits.takes_up(visits.letter(notice, "procedure")) for _ in range(2)]
-    for at, outcome in zip(letters, ("fact", "procedure"), strict=True):
+    objection_urls = [visits.takes_up(visits.letter(notice, "procedure")) for _ in range(2)]
+    for at, outcome in zip(objection_urls, ("fact", "procedure"), strict=True):
         visits.decides(at, outcome)
     year.pass_days(1)
     with begin_write() as now:
@@ -213,15 +213,15 @@ def test_a_whole_result_is_corrected_by_one_notice_that_holds_the_answer(year: S
     notice, wins, _ = result(year)
     voids.uphold(year, voids.object_to(year, notice), "fact")
     correction = in_force(wins)
-    facts = whole_facts({one.name: one.body for one in notices.parts(notices.entry_of(correction))})
+    facts = whole_facts({part.name: part.body for part in notices.parts(notices.entry_of(correction))})
     assert (correction.number, facts["correction"], facts["round"]) == (2, "属实。", year.round.code)
     assert "属实。" in Objecting(year).sees("", f"/notices/{correction.code}")
     year.to(correction.gate_unconfirmed_at)
     voids.approve(year, wins)
     year.pass_days(1)
-    made, said = tmp_path / "year.zip", io.StringIO()
-    made.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(made)], said, said) == 0, said.getvalue()
+    bundle_path, output = tmp_path / "year.zip", io.StringIO()
+    bundle_path.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    assert run([str(bundle_path)], output, output) == 0, output.getvalue()
 
 
 def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> None:
@@ -234,14 +234,14 @@ def test_what_is_withdrawn_or_not_funded_is_not_said_to_go_on(year: Story) -> No
     year.to(d3.gate_unconfirmed_at)
     assert [goes_on(code, d2) for code in (wins, gone.code)] == [True, False]
     assert [goes_on(code, d3) for code in (wins, loses)] == [True, False]
-    assert [(one.code, one.only_over) for one in notices.subjects(d3.id)][:2] == [
+    assert [(subject.code, subject.only_over) for subject in notices.subjects(d3.id)][:2] == [
         (wins, False),
         (loses, True),
     ]
     assert Objecting(year).sees("", f"/notices/{d3.code}").count("不因此进入下一步") == 1
-    letters = Objecting(year).sees("resident01", "/letters")
-    assert "“长者饭堂”的决议公开期满" in letters
-    assert "“夜间照明”的决议公开期满" not in letters
+    inbox_text = Objecting(year).sees("resident01", "/letters")
+    assert "“长者饭堂”的决议公开期满" in inbox_text
+    assert "“夜间照明”的决议公开期满" not in inbox_text
 
 
 @pytest.mark.parametrize("counted", [False, True])
@@ -275,8 +275,10 @@ def test_nor_is_it_by_the_correction_of_a_vote_that_is_void(year: Story, advance
 
 @pytest.mark.each_database
 def test_no_approval_is_late_while_a_letter_found_late_holds_it(year: Story) -> None:
-    def said_late() -> int:
-        return [one.kind for one in notices.entries_of(queries.by_code(wins).ref)].count("proposal.overdue")
+    def count_overdue_entries() -> int:
+        return [entry.kind for entry in notices.entries_of(queries.by_code(wins).ref)].count(
+            "proposal.overdue"
+        )
 
     notice, wins, _ = result(year)
     year.to(notice.gate_unconfirmed_at)
@@ -286,15 +288,15 @@ def test_no_approval_is_late_while_a_letter_found_late_holds_it(year: Story) -> 
     year.pass_days(10)
     with pytest.raises(Refused, match="held"):
         voids.approve(year, wins)
-    assert said_late() == 0
+    assert count_overdue_entries() == 0
     visits.decides(at, "rejected")
     year.to(objections.find(at.rpartition("/")[2]).objection.due_at)
     year.pass_days(9)
-    assert said_late() == 0
+    assert count_overdue_entries() == 0
     with pytest.raises(Refused, match="not_yet_overdue"):
         approved_by_district(year, wins)
     year.pass_days(21)
-    assert said_late() == 1
+    assert count_overdue_entries() == 1
     approved_by_district(year, wins)
 
 

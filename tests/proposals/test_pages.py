@@ -126,14 +126,14 @@ def test_a_worker_enters_for_a_resident(story: Story, client: Client) -> None:
     assert "代哪位居民填写" in client.get(f"{LIST}/new").text
     nobody = client.post(f"{LIST}/new", data=typed(save="1", resident="没有这个人"))
     assert nobody.status_code == 422
-    made = client.post(f"{LIST}/new", data=typed(go_on="1", resident="DEMO00000000"))
-    assert made.status_code == 303
-    client.post(made.location)
+    created = client.post(f"{LIST}/new", data=typed(go_on="1", resident="DEMO00000000"))
+    assert created.status_code == 303
+    client.post(created.location)
     proposal = queries.by_code("FT-LH-2026-001")
     assert proposal.author_id == story.as_("resident01").id
     assert proposal.entered_by == story.as_("worker1").id
-    there = client.post("/proposals/FT-LH-2026-001/second-for", data={"resident": "DEMO00000001"})
-    assert there.status_code == 303
+    seconded = client.post("/proposals/FT-LH-2026-001/second-for", data={"resident": "DEMO00000001"})
+    assert seconded.status_code == 303
     twice = client.post("/proposals/FT-LH-2026-001/second-for", data={"resident": "DEMO00000001"})
     assert twice.status_code == 409
     assert "DEMO00000001" in twice.text
@@ -170,14 +170,14 @@ def test_filters_search_and_pages(story: Story, client: Client) -> None:
     assert client.get(f"{LIST}?kind=works&after=x").status_code == 200
 
 
-def fill(story: Story, many: int) -> None:
+def fill(story: Story, count: int) -> None:
     """Rows straight into the tables, as no act does, to have very many."""
     now, cycle = story.now, story.cycle
     author = story.as_("resident01").id
     first = (db.session.scalar(sa.text("SELECT max(id) FROM subject")) or 0) + 1
     have = db.session.scalar(sa.text("SELECT count(*) FROM proposal")) or 0
     subjects, rows, texts = [], [], []
-    for n in range(many):
+    for n in range(count):
         number, key = have + n + 1, first + n
         subjects.append(
             {
@@ -242,9 +242,9 @@ def test_statements_do_not_grow_with_the_data(story: Story, client: Client) -> N
 
 
 def _statements(client: Client, address: str) -> int:
-    with counted() as said:
+    with counted() as statements:
         assert client.get(address).status_code == 200
-    return len(said)
+    return len(statements)
 
 
 def test_the_seconding_ends(story: Story, client: Client) -> None:

@@ -11,8 +11,8 @@ pytestmark = pytest.mark.founded
 
 
 def test_from_draft_to_deliberation(story: Story) -> None:
-    lonely = story.submitted()
-    assert (lonely.code, lonely.state) == ("FT-LH-2026-001", "submitted")
+    unsupported = story.submitted()
+    assert (unsupported.code, unsupported.state) == ("FT-LH-2026-001", "submitted")
     passed = story.screened(words=OTHER, who="resident02")
     failed = story.screened(False, who="resident03")
     story.pass_days(40)

@@ -28,10 +28,10 @@ def sign_in(client: Client, login: str) -> None:
 
 
 def picture(shade: int) -> tuple[BytesIO, str]:
-    made = BytesIO()
-    Image.new("RGB", (80, 60), (shade, 90, 90)).save(made, "JPEG")
-    made.seek(0)
-    return made, "坏了.jpg"
+    buffer = BytesIO()
+    Image.new("RGB", (80, 60), (shade, 90, 90)).save(buffer, "JPEG")
+    buffer.seek(0)
+    return buffer, "坏了.jpg"
 
 
 def add(client: Client, code: str, shade: int = 1, shows: str = "") -> int:
@@ -114,7 +114,7 @@ def test_the_author_opens_what_a_worker_put_beside_her_draft(story: Story, clien
 def test_but_no_signed_paper_that_the_office_keeps_about_it(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
-        kept = db.session.get_one(File, conditions.consent(story.as_("worker1"), proposal, now).file_id)
-        at = f"/files/{kept.token}/{480 if kept.is_photo else 'document'}"
+        file = db.session.get_one(File, conditions.consent(story.as_("worker1"), proposal, now).file_id)
+        at = f"/files/{file.token}/{480 if file.is_photo else 'document'}"
     sign_in(client, "resident01")
     assert client.get(at).status_code == 404

@@ -28,5 +28,5 @@ def test_it_is_read_as_it_was_meant(name: str) -> None:
     assert found.notes == file.get("notes", [])
     expected = file.get("faults", [])
     assert len(found.faults) == len(expected)
-    for fault, said in zip(found.faults, expected, strict=True):
-        assert f"{fault['row']}: {fault['why']}".startswith(said)
+    for fault, prefix in zip(found.faults, expected, strict=True):
+        assert f"{fault['row']}: {fault['why']}".startswith(prefix)

@@ -52,10 +52,10 @@ def test_unfamiliar_setup_workbooks(name):
     found = plan(f"setup-{name}.xlsx", term="2026.1.1-2028.12.31")
     assert not found.faults
     assert [place.name for place in found.places] == ["临川区", "云溪街道", "松岗社区", "竹园社区"]
-    assert [f"{one.role}:{one.place[-1][:2]}" for one in found.offices] == (
+    assert [f"{office.role}:{office.place[-1][:2]}" for office in found.offices] == (
         "officer:云溪 finance:云溪 worker:松岗 moderator:松岗 worker:竹园 affairs:竹园".split()
     )
-    assert [one.who.name for one in found.members] == NAMES[4:7]
+    assert [member.who.name for member in found.members] == NAMES[4:7]
 
 
 @pytest.mark.parametrize(("name", "counts"), [("flat", [1, 2, 6, 27]), ("three-sheets", [2, 3, 9, 52])])
@@ -63,7 +63,7 @@ def test_two_districts(name, counts):
     found = plan(f"setup-{name}.xlsx")
     assert not found.faults
     assert [
-        *(len(found.of_level(one)) for one in ("subdistrict", "community", "grid")),
+        *(len(found.of_level(level)) for level in ("subdistrict", "community", "grid")),
         len(found.humans()),
     ] == counts
 

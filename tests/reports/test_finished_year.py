@@ -94,17 +94,19 @@ def test_an_altered_notice_fails_its_check(inside, clock, trigger, change):
 
 def test_the_dossier_is_complete_and_respects_redactions(inside, client, founded):
     entry = log.entry_of(log.notice("FT-LH-2026-D1"))
-    (words,) = ["".join(part.body.decode().split()) for part in log.parts(entry) if part.name == "said-2"]
+    (redacted_text,) = [
+        "".join(part.body.decode().split()) for part in log.parts(entry) if part.name == "said-2"
+    ]
     text = read_dossier(client)
     assert "各项材料齐全" in text
-    assert words in text
+    assert redacted_text in text
     with begin_write() as now:
         officer, district = founded.actor("officer", now), founded.actor("district", now)
         request = redactions.request(
             officer, entry, current_log(), ["said-2"], "personal", "个人信息保护法", now
         )
         redactions.confirm(district, request, current_log(), now)
-    assert words not in read_dossier(client)
+    assert redacted_text not in read_dossier(client)
 
 
 def test_protected_attachments_reach_staff_and_a_recorded_auditor_only(inside, founded):

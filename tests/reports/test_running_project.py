@@ -14,10 +14,10 @@ pytestmark = pytest.mark.founded
 
 @pytest.fixture
 def works(inside, clock, founded):
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made.to_execution().paid("advance", 4_000)
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder.to_execution().paid("advance", 4_000)
 
 
 def read_ledger(client, query=""):

@@ -31,13 +31,13 @@ def main(name: str, target: int) -> None:
 
     disclosed.only_made_up()
 
-    def bare(like: LogEntry) -> LogEntry:
+    def copy_without_parts(like: LogEntry) -> LogEntry:
         """Return a copy of the log entry `like` without content parts."""
         columns = {c.name: getattr(like, c.name) for c in LogEntry.__table__.columns}
         manifest = canonical.dump({"parts": [], "v": 1})
         content = sha256(manifest)
-        said = json.loads(like.entry) | {"content": f"sha256:{content.hexdigest()}"}
-        entry = canonical.dump_entry(said)
+        fields = json.loads(like.entry) | {"content": f"sha256:{content.hexdigest()}"}
+        entry = canonical.dump_entry(fields)
         changed = {"entry": entry, "leaf": merkle.leaf_hash(entry)}
         return LogEntry(**columns | changed | {"manifest": manifest, "content": content.digest()})
 
@@ -63,7 +63,7 @@ def main(name: str, target: int) -> None:
                         facts={"cycle": "FT-LH-2026", "year": 2026},
                     )
                 for _ in range(ENTRIES - IN_FULL):
-                    disclosing.append(log, bare(first))
+                    disclosing.append(log, copy_without_parts(first))
             sys.stdout.write(f"{code}\n")
             sys.stdout.flush()
             db.session.expunge_all()

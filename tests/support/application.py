@@ -39,7 +39,7 @@ def own(settings: Settings) -> tuple[str, ...]:
     """Return the cache key for a database state: the settings without the data locations."""
     places = (str(settings.home), settings.database_url)
     kind = settings.database_url.split(":")[0]
-    return kind, *(said for said in map(str, astuple(settings)) if not said.startswith(places))
+    return kind, *(value for value in map(str, astuple(settings)) if not value.startswith(places))
 
 
 @cache

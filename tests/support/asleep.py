@@ -19,30 +19,35 @@ def watch() -> None:
     from micro_projects.server import scheduler
     from micro_projects.web.context import now
 
-    asked, awake = itertools.count(), scheduler.awake
+    calls, awake = itertools.count(), scheduler.awake
 
-    def due(of: set[str]) -> set[tuple[str, str]]:
+    def due(job_names: set[str]) -> set[tuple[str, str]]:
         """Return (job name, key) for the due items of the named jobs."""
-        return {(job.name, one.key) for job in scheduler.jobs() if job.name in of for one in job.due(now())}
+        return {
+            (job.name, item.key)
+            for job in scheduler.jobs()
+            if job.name in job_names
+            for item in job.due(now())
+        }
 
     def asleep(found: list[Job]) -> set[str]:
         """Return the names of the jobs that are not in `found`."""
         return {job.name for job in scheduler.jobs()} - {job.name for job in found}
 
     @wraps(awake)
-    def watched() -> list[Job]:
+    def checked_awake() -> list[Job]:
         """Call `scheduler.awake`, occasionally asserting that no skipped job has due work."""
         found = awake()
-        if next(asked) % EVERY == 0 and (missed := due(asleep(found))):
+        if next(calls) % EVERY == 0 and (missed := due(asleep(found))):
             passed_by = asleep(awake())  # recheck, as another thread may have changed it
-            missed = {one for one in missed & due(passed_by) if one[0] in passed_by}
+            missed = {item for item in missed & due(passed_by) if item[0] in passed_by}
             assert not missed, f"due, but not among what it says: {sorted(missed)}"
         return found
 
     due_of = scheduler.due_of
 
     @wraps(due_of)
-    def compared(job: Job, at: datetime, read: scheduler.Read | None = None) -> list[Due]:
+    def checked_due_of(job: Job, at: datetime, read: scheduler.Read | None = None) -> list[Due]:
         """Call `scheduler.due_of`, asserting that `turns_on` hides no due work."""
         quiet = current_app.extensions.setdefault("nothing_due", {})
         state = quiet.get(job.name)
@@ -53,4 +58,4 @@ def watch() -> None:
             assert due_of(job, at) or not list(job.due(at)), f"due, but not by what it turns on: {missed}"
         return found
 
-    scheduler.awake, scheduler.due_of = watched, compared
+    scheduler.awake, scheduler.due_of = checked_awake, checked_due_of

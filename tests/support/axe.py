@@ -26,4 +26,4 @@ def too_wide(page: Page) -> list[str]:
 
 def wrong(page: Page, what: str = "") -> list[str]:
     """Return the page's width and axe problems, each prefixed with `what`."""
-    return [f"{what} {one}".strip() for one in too_wide(page) + violations(page)]
+    return [f"{what} {problem}".strip() for problem in too_wide(page) + violations(page)]

@@ -13,9 +13,9 @@ def watch() -> None:
 
     make = journal._row
 
-    def looked_at(*given: Any) -> dict[str, Any]:
+    def build_checked_row(*args: Any) -> dict[str, Any]:
         """Build an audit row and assert that it has a subject or area."""
-        row = make(*given)
+        row = make(*args)
         somewhere = row["about_id"] is not None or row["place_id"] is not None or row["act"] in ALONE
         assert somewhere or row["act"] not in WORDS, (  # tests invent their own actions
             f"an auditor cannot find {row['act']} {row['facts']}: "
@@ -23,4 +23,4 @@ def watch() -> None:
         )
         return row
 
-    journal._row = looked_at
+    journal._row = build_checked_row

@@ -109,20 +109,20 @@ def page(browser: Browser, live_server: str) -> Iterator[Page]:
     opened = context.new_page()
     faults: list[str] = []
 
-    def said(message: ConsoleMessage) -> None:
+    def record_console_error(message: ConsoleMessage) -> None:
         """Record a console error as a fault."""
         # Chromium also logs each 4xx response, which tests provoke on purpose.
         if message.type == "error" and "Failed to load resource" not in message.text:
             faults.append(message.text)
 
-    def asked(request: Request) -> None:
+    def record_external_request(request: Request) -> None:
         """Record a request to any host but loopback as a fault."""
         if urlsplit(request.url).hostname not in ("127.0.0.1", None):
             faults.append(f"the page reached for {request.url}")
 
-    opened.on("console", said)
+    opened.on("console", record_console_error)
     opened.on("pageerror", lambda error: faults.append(str(error)))
-    opened.on("request", asked)
+    opened.on("request", record_external_request)
     yield opened
     context.close()
     assert not faults, "; ".join(faults)

@@ -56,31 +56,33 @@ def running(folder: Path) -> Iterator[Storage]:
     (folder / "s3.json").write_text(json.dumps({"identities": [identity]}))
     with ExitStack() as held:
         free = [held.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(2 * len(SERVERS))]
-        ports = [one.getsockname()[1] for one in free]
-    told = [f"-{name}.port={port}" for name, port in zip(SERVERS, ports, strict=False)]
-    told += [f"-{name}.port.grpc={port}" for name, port in zip(SERVERS, ports[len(SERVERS) :], strict=True)]
+        ports = [listener.getsockname()[1] for listener in free]
+    port_options = [f"-{name}.port={port}" for name, port in zip(SERVERS, ports, strict=False)]
+    port_options += [
+        f"-{name}.port.grpc={port}" for name, port in zip(SERVERS, ports[len(SERVERS) :], strict=True)
+    ]
     alone = ["-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-s3.port.iceberg=0"]
     small = ["-master.volumeSizeLimitMB=64", "-volume.max=20", f"-dir={folder}"]
     with (folder / "log").open("wb") as log:
         server = subprocess.Popen(
-            [str(program()), "server", "-s3", f"-s3.config={folder}/s3.json", *alone, *small, *told],
+            [str(program()), "server", "-s3", f"-s3.config={folder}/s3.json", *alone, *small, *port_options],
             cwd=folder,
             stdin=subprocess.DEVNULL,
             stdout=log,
             stderr=log,
         )
     try:
-        made = Storage(ports[SERVERS.index("s3")])
-        _wait(made, server, folder)
-        yield made
+        storage = Storage(ports[SERVERS.index("s3")])
+        _wait(storage, server, folder)
+        yield storage
     finally:
         server.kill()
         server.wait()
 
 
-def _wait(made: Storage, server: subprocess.Popen[bytes], folder: Path) -> None:
+def _wait(storage: Storage, server: subprocess.Popen[bytes], folder: Path) -> None:
     """Wait until the server accepts requests and create the bucket; raise `RuntimeError` on timeout."""
-    client, until = made.client(), time.monotonic() + PATIENCE
+    client, until = storage.client(), time.monotonic() + PATIENCE
     while server.poll() is None and time.monotonic() < until:
         try:
             if not client.bucket_exists(NAME):

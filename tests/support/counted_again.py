@@ -49,9 +49,9 @@ def rounds(draw: st.DrawFn, rules: tuple[str, ...]) -> Case:
         {str(n): group for n, group in enumerate(groups)},
         draw(st.sampled_from([Fraction(0), Fraction(0), Fraction(1, 4)])),
     )
-    lot = {name: rank for rank, name in enumerate(draw(st.permutations(names)))}
+    draw_ranks = {name: rank for rank, name in enumerate(draw(st.permutations(names)))}
     kind: TieRule = draw(st.sampled_from(TIE_RULES))
-    return data, rule, Ties(kind, lot if kind == "lot" else {})
+    return data, rule, Ties(kind, draw_ranks if kind == "lot" else {})
 
 
 def plain(value: Fraction) -> Number:

@@ -64,10 +64,10 @@ def in_processes(app: Flask, works: Sequence[Sequence[Work]]) -> list[Any]:
         for answer in at_once(app, mine):
             answers.put(f"{answer!r}" if isinstance(answer, Exception) else answer)
 
-    children = [fork.Process(target=run, args=(mine,), daemon=True) for mine in works]
+    children = [fork.Process(target=run, args=(group,), daemon=True) for group in works]
     for child in children:
         child.start()
-    found = [answers.get(timeout=PATIENCE) for mine in works for _ in mine]
+    found = [answers.get(timeout=PATIENCE) for group in works for _ in group]
     for child in children:
         child.join(PATIENCE)
     forget()

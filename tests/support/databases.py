@@ -212,5 +212,5 @@ class Databases:
         later.
         """
         with postgres.connect(postgres.start(self.folder)) as connection:
-            whole = statement + (since_15 if connection.info.server_version >= 150000 else "")
-            connection.execute(sql.SQL(whole).format(*map(sql.Identifier, names)))
+            full_statement = statement + (since_15 if connection.info.server_version >= 150000 else "")
+            connection.execute(sql.SQL(full_statement).format(*map(sql.Identifier, names)))

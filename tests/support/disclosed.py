@@ -43,22 +43,22 @@ def watch(folder: Path) -> None:
     noted: set[str] = set()
     write = disclosing._write
 
-    def looked_at(row: Any, salted: Any) -> None:
+    def validate_and_write(row: Any, salted: Any) -> None:
         """Validate a log entry and record its kind, then write it."""
         if not _made_up():
             if row.kind not in noted:
                 noted.add(row.kind)
                 with (folder / "kinds-made").open("a") as kinds:
                     kinds.write(f"{row.kind}\n")
-            said = json.loads(salted["facts"][2])
-            if said.get("purpose") in OF_TESTS:
-                said["purpose"] = "tie"
+            facts = json.loads(salted["facts"][2])
+            if facts.get("purpose") in OF_TESTS:
+                facts["purpose"] = "tie"
             wrong = faults("entry", json.loads(row.entry)) + faults("manifest", json.loads(row.manifest))
-            wrong += faults(row.kind, said)
+            wrong += faults(row.kind, facts)
             assert not wrong, "\n".join(wrong)
         write(row, salted)
 
-    disclosing._write = looked_at  # every entry passes through here
+    disclosing._write = validate_and_write  # every entry passes through here
 
 
 def only_made_up() -> None:
@@ -89,7 +89,7 @@ def never_made(folder: Path) -> set[str]:
     from micro_projects.registry import modules
 
     record = folder / "kinds-made"
-    made = set(record.read_text().split() if record.exists() else ())
+    written = set(record.read_text().split() if record.exists() else ())
     listed = {kind.code for module in modules("disclosures") for kind in module.KINDS}
     assert listed >= {kind.code for kind in disclosure_kinds}
-    return listed - made
+    return listed - written

@@ -18,5 +18,5 @@ def findings() -> list[str]:
     sign_due(current_app._get_current_object())
     db.session.rollback()
     checks = [check for module in registry.modules("checks") for check in module.CHECKS]
-    said = [one.what for check in checks for one in check()]
-    return [what for what in said if not any(cut in what for cut in SHORT_CUTS)]
+    messages = [finding.what for check in checks for finding in check()]
+    return [message for message in messages if not any(cut in message for cut in SHORT_CUTS)]

@@ -42,9 +42,9 @@ class Installed:
 
     def served(self) -> Served:
         """Return a `Served` for the installed application, not yet started."""
-        made = Served(self.environment, self.folder / "serve.log")
-        made.command, made.folder = (str(self.program),), self.folder
-        return made
+        server = Served(self.environment, self.folder / "serve.log")
+        server.command, server.folder = (str(self.program),), self.folder
+        return server
 
 
 @pytest.fixture(scope="session")
@@ -60,7 +60,7 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
     into = ["--python", str(python), "install", "--no-compile", "--no-deps", "--no-index", str(wheel)]
     subprocess.run([*pip, *into], check=True, timeout=120)
     packages = next((folder / "venv" / "lib").glob("python*/site-packages"))
-    assert sorted(one.name.split("-")[0] for one in packages.iterdir()) == [
+    assert sorted(package.name.split("-")[0] for package in packages.iterdir()) == [
         "micro_projects",
         "micro_projects",
     ]

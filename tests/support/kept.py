@@ -59,8 +59,8 @@ def kept(maker: Callable[P, R]) -> Callable[P, R]:
     @functools.wraps(maker)
     def reach(*args: P.args, **kwargs: P.kwargs) -> R:
         """Call the maker through the state cache, if the test has one."""
-        stand = Stand.current
-        return maker(*args, **kwargs) if stand is None else stand.reach(maker, args, kwargs)
+        cache = Stand.current
+        return maker(*args, **kwargs) if cache is None else cache.reach(maker, args, kwargs)
 
     return reach
 
@@ -68,8 +68,11 @@ def kept(maker: Callable[P, R]) -> Callable[P, R]:
 def forget_unused(databases: Databases) -> bool:
     """Evict up to fifty least recently used cached states; return whether any were."""
     with rundir.turn(databases.folder, "kept"):
-        asked = sorted((told.stat().st_mtime, told.parent) for told in databases.folder.glob("kept/*/told"))
-        unused = [folder for at, folder in asked[:50] if at < time() - UNUSED]
+        by_last_use = sorted(
+            (result_file.stat().st_mtime, result_file.parent)
+            for result_file in databases.folder.glob("kept/*/told")
+        )
+        unused = [folder for at, folder in by_last_use[:50] if at < time() - UNUSED]
         for folder in unused:
             shutil.rmtree(folder)
             databases.forget(f"kept_{folder.name}")
@@ -105,15 +108,19 @@ class Stand:
         name = self.name(maker, args, kwargs)
         if not name:
             return maker(*args, **kwargs)
-        stories = [one for one in (*args, *kwargs.values()) if getattr(one, "clock", None) is self.clock]
+        stories = [
+            argument
+            for argument in (*args, *kwargs.values())
+            if getattr(argument, "clock", None) is self.clock
+        ]
         folder = self.databases.folder / "kept" / name
         with rundir.turn(self.databases.folder, f"kept-{name}"):
-            there = self._asked_for(folder)
-            if not there or not self._let_go():
+            is_cached = self._asked_for(folder)
+            if not is_cached or not self._let_go():
                 with chance.of(name):
                     result = maker(*args, **kwargs)
-                if not there and process_time() - self.since > WORTH[self.engine.dialect.name]:
-                    self._keep(folder, (result, [naming.told(one) for one in stories]), stories)
+                if not is_cached and process_time() - self.since > WORTH[self.engine.dialect.name]:
+                    self._keep(folder, (result, [naming.told(story) for story in stories]), stories)
                     self.since = process_time()
                 self.at, self.mark = name, self._written()
                 return result
@@ -125,11 +132,11 @@ class Stand:
         if not self.at or not alone or not (self.waiting or self.mark == self._written()):
             return ""
         try:
-            said = naming.plain((maker, args, kwargs, self.clock.now(), naming.patched(self.patches)))
+            inputs = naming.plain((maker, args, kwargs, self.clock.now(), naming.patched(self.patches)))
         except (naming.Nameless, RecursionError):
             return ""
         return hashlib.sha256(
-            f"{self.at} {boards.hung()} {self.made_for} {naming.source(maker)} {said}".encode()
+            f"{self.at} {boards.hung()} {self.made_for} {naming.source(maker)} {inputs}".encode()
         ).hexdigest()[:24]
 
     def arrive(self) -> None:
@@ -156,9 +163,9 @@ class Stand:
         """Mark a state and its predecessors as recently used, and return whether it is cached."""
         self.way.append(folder)
         with rundir.turn(self.databases.folder, "kept"):
-            for one in reversed(self.way):
+            for state_folder in reversed(self.way):
                 with suppress(FileNotFoundError):
-                    os.utime(one / "told")
+                    os.utime(state_folder / "told")
             return (folder / "told").exists()
 
     def _keep(self, folder: Path, reached: Any, stories: list[Any]) -> None:
@@ -170,13 +177,13 @@ class Stand:
             db.session.rollback()
             db.session.expire_all()  # pickle rows as they are stored
         try:
-            told = _dump((reached, self.clock.now()), stories)
+            pickled = _dump((reached, self.clock.now()), stories)
         except (pickle.PicklingError, TypeError, AttributeError):
             return  # the result cannot be pickled
         if self._let_go() and self.databases.keep_as(self.url, f"kept_{folder.name}"):
             shutil.rmtree(folder, ignore_errors=True)
             shutil.copytree(self.settings.home, folder / "home")
-            (folder / "told").write_bytes(told)
+            (folder / "told").write_bytes(pickled)
 
     def _take(self, folder: Path, stories: list[Any]) -> Any:
         """Switch to a cached state, restore the clock and stories, and return the maker's cached result."""
@@ -185,9 +192,9 @@ class Stand:
         self.app.extensions["vault"] = Vault.at(folder / "home" / "keys")
         if self.body:
             self.stand()
-        (result, said), self.clock.at = _load((folder / "told").read_bytes(), stories)
-        for one, knows in zip(stories, said, strict=True):
-            vars(one).update(knows)
+        (result, story_states), self.clock.at = _load((folder / "told").read_bytes(), stories)
+        for story, attributes in zip(stories, story_states, strict=True):
+            vars(story).update(attributes)
         return result
 
     def _let_go(self) -> bool:
@@ -219,16 +226,16 @@ class Stand:
 def _stamps(folder: Path | str) -> Iterator[tuple[str, int]]:
     """Yield (path, modification time) for everything under a folder."""
     with os.scandir(folder) as listed:
-        for one in listed:
-            yield one.path, one.stat().st_mtime_ns
-            if one.is_dir(follow_symlinks=False):
-                yield from _stamps(one.path)
+        for entry in listed:
+            yield entry.path, entry.stat().st_mtime_ns
+            if entry.is_dir(follow_symlinks=False):
+                yield from _stamps(entry.path)
 
 
 # Pickling of makers' results, with ORM rows stored by their column values
 
 
-def _dump(told: Any, stories: list[Any]) -> bytes:
+def _dump(result: Any, stories: list[Any]) -> bytes:
     """Pickle a maker's result, storing stories by index and ORM rows by their columns."""
 
     class Pickler(pickle.Pickler):
@@ -240,7 +247,7 @@ def _dump(told: Any, stories: list[Any]) -> bytes:
             return ("row", type(one), _columns(one)) if isinstance(one, Base) else None
 
     written = BytesIO()
-    Pickler(written).dump(told)
+    Pickler(written).dump(result)
     return written.getvalue()
 
 
@@ -265,11 +272,11 @@ def _columns(row: Base) -> dict[str, Any]:
 
 def _row(kind: type[Base], columns: dict[str, Any]) -> Base:
     """Rebuild an ORM row from column values and attach it to the session without a query."""
-    made: Base = inspect(kind).class_manager.new_instance()
+    row: Base = inspect(kind).class_manager.new_instance()
     for name, value in columns.items():
-        set_committed_value(made, name, value)
-    make_transient_to_detached(made)
-    return db.session.merge(made, load=False)
+        set_committed_value(row, name, value)
+    make_transient_to_detached(row)
+    return db.session.merge(row, load=False)
 
 
 # Detecting database activity

@@ -22,9 +22,11 @@ NUMBER = re.compile(r"(?<![\w'])\d+(?![\w'])")
 def checks(table: sa.Table) -> dict[str, str]:
     """Return the SQL of a table's check constraints, by name."""
     return {
-        str(one.name): str(one.sqltext)
-        for one in sorted(table.constraints, key=lambda one: str(one.name))  # the same rows in every run
-        if isinstance(one, sa.CheckConstraint) and one.name
+        str(constraint.name): str(constraint.sqltext)
+        for constraint in sorted(
+            table.constraints, key=lambda constraint: str(constraint.name)
+        )  # the same rows in every run
+        if isinstance(constraint, sa.CheckConstraint) and constraint.name
     }
 
 
@@ -35,7 +37,7 @@ def _speaks_of(condition: str, column: str) -> bool:
 
 def _values(column: sa.Column[Any], conditions: Iterable[str]) -> list[Any]:
     """Return the candidate values for a column, the default first."""
-    kind, said = column.type.python_type if not _own(column) else None, " ".join(conditions)
+    kind, sql = column.type.python_type if not _own(column) else None, " ".join(conditions)
     if isinstance(column.type, sa.Boolean):
         found: list[Any] = [0, 1]
     elif isinstance(column.type, sa.DateTime) or _own(column) == "UtcDateTime":
@@ -46,15 +48,15 @@ def _values(column: sa.Column[Any], conditions: Iterable[str]) -> list[Any]:
         found = [
             b"x",
             b"y",
-            *(one * int(n) for n in NUMBER.findall(said) if int(n) < 100 for one in (b"x", b"y")),
+            *(filler * int(n) for n in NUMBER.findall(sql) if int(n) < 100 for filler in (b"x", b"y")),
         ]
     elif isinstance(column.type, sa.JSON):
         found = ["{}"]
     elif kind is str:
-        sizes = {int(n) for n in NUMBER.findall(said) if "length" in said and int(n) < 100}
-        found = [*LITERAL.findall(said), "X", "x", "", *(one * size for size in sizes for one in "xy")]
+        sizes = {int(n) for n in NUMBER.findall(sql) if "length" in sql and int(n) < 100}
+        found = [*LITERAL.findall(sql), "X", "x", "", *(filler * size for size in sizes for filler in "xy")]
     else:
-        beside = {int(n) + more for n in NUMBER.findall(said) for more in (-1, 0, 1)}
+        beside = {int(n) + more for n in NUMBER.findall(sql) for more in (-1, 0, 1)}
         found = [1, 2, 3, 0, -1, *sorted(beside - {1, 2, 3, 0, -1})]
     return [*found, None] if column.nullable else found
 
@@ -76,17 +78,17 @@ def row(table: sa.Table, *wanted: str, against: str = "") -> Row:
     """
     conditions = checks(table)
     broken = conditions.pop(against, "")
-    said = [*conditions.values(), *wanted, *([broken] if broken else [])]
-    made: Row = {}
-    spoken = []
+    all_conditions = [*conditions.values(), *wanted, *([broken] if broken else [])]
+    values: Row = {}
+    constrained = []
     for column in table.columns:
-        if any(_speaks_of(one, column.name) for one in said):
-            spoken.append(column)
+        if any(_speaks_of(condition, column.name) for condition in all_conditions):
+            constrained.append(column)
         elif not column.nullable:
-            made[column.name] = _values(column, ())[0]
-    if spoken:
-        made |= _solved(spoken, conditions.values(), wanted, broken)
-    return made
+            values[column.name] = _values(column, ())[0]
+    if constrained:
+        values |= _solved(constrained, conditions.values(), wanted, broken)
+    return values
 
 
 def like(
@@ -99,7 +101,7 @@ def like(
     """Return a valid row sharing the `same` columns with `first` but colliding on none of the unique keys in
     `others`.
     """
-    asked, said = " ".join(wanted), " ".join(checks(table).values())
+    wanted_sql, checks_sql = " ".join(wanted), " ".join(checks(table).values())
     shared = [f'"{name}" = {_literal(first[name])}' for name in same]
     apart = set()
     for other, where in others:
@@ -107,7 +109,7 @@ def like(
             # Vary the least constrained column, to keep the search small.
             name = min(
                 sorted(set(other) - set(same)),
-                key=lambda name: (_speaks_of(asked, name), _speaks_of(said, name)),
+                key=lambda name: (_speaks_of(wanted_sql, name), _speaks_of(checks_sql, name)),
             )
             apart.add(f'"{name}" <> {_literal(first[name])}' + (f" OR NOT ({where})" if where else ""))
     return row(table, *wanted, *shared, *sorted(apart))
@@ -128,18 +130,18 @@ def _solved(columns: list[sa.Column[Any]], kept: Iterable[str], wanted: Iterable
     """Find values that satisfy `kept` and `wanted` and violate `broken`, solving independent column groups
     separately.
     """
-    where = [f"COALESCE(({one}), 1)" for one in kept] + [f"({one})" for one in wanted]
+    where = [f"COALESCE(({condition}), 1)" for condition in kept] + [f"({condition})" for condition in wanted]
     where += [f"NOT ({broken})"] if broken else []
-    made: Row = {}
+    values: Row = {}
     while columns:
         together, before = {columns[0].name}, 0
         while len(together) > before:
             before = len(together)
-            near = [one for one in where if any(_speaks_of(one, name) for name in together)]
-            together |= {c.name for c in columns if any(_speaks_of(one, c.name) for one in near)}
-        made |= _first([c for c in columns if c.name in together], near)
+            near = [condition for condition in where if any(_speaks_of(condition, name) for name in together)]
+            together |= {c.name for c in columns if any(_speaks_of(condition, c.name) for condition in near)}
+        values |= _first([c for c in columns if c.name in together], near)
         columns = [c for c in columns if c.name not in together]
-    return made
+    return values
 
 
 def _first(columns: list[sa.Column[Any]], where: list[str]) -> Row:

@@ -32,7 +32,7 @@ def watched(app: Flask) -> Iterator[None]:
     found: list[str] = []
     seen = [0]
 
-    def look(connection: sa.Connection) -> None:
+    def check_balances(connection: sa.Connection) -> None:
         """Record ledger inconsistencies in the transaction about to commit."""
         cursor: Any = connection.connection.cursor()
         seen[0] += 1
@@ -43,17 +43,17 @@ def watched(app: Flask) -> Iterator[None]:
             """Record a logged error."""
             found.append(f"{record.getMessage()}: {record.exc_info[1] if record.exc_info else ''}")
 
-    ear = Heard(logging.ERROR)
+    handler = Heard(logging.ERROR)
     with app.app_context():
         engines = list(db.engines.values())
     for engine in engines:
-        sa.event.listen(engine, "commit", look)
-    logging.getLogger("micro_projects").addHandler(ear)
+        sa.event.listen(engine, "commit", check_balances)
+    logging.getLogger("micro_projects").addHandler(handler)
     try:
         yield
     finally:
-        logging.getLogger("micro_projects").removeHandler(ear)
+        logging.getLogger("micro_projects").removeHandler(handler)
         for engine in engines:
-            sa.event.remove(engine, "commit", look)
+            sa.event.remove(engine, "commit", check_balances)
     assert not found, "\n".join(found[:20])
     assert seen[0], "nobody committed"

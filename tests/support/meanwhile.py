@@ -19,25 +19,25 @@ ASKS_FOR_LOCK = "pg_advisory_xact_lock("
 @contextmanager
 def meanwhile(other: Callable[[], object], at: str = ASKS_FOR_LOCK) -> Iterator[list[Future]]:
     """Run `other` to its end before the first statement that contains `at` (default: PostgreSQL's write lock)."""
-    app, mine, begun = current_app._get_current_object(), get_ident(), []
+    app, thread_id, begun = current_app._get_current_object(), get_ident(), []
 
     def inside():
         """Call `other` in a new request context."""
         with app.test_request_context():
             return other()
 
-    def hear(connection, cursor, statement, *more):
+    def on_statement(connection, cursor, statement, *more):
         """Run `other` in another thread and wait for it, the first time a matching statement is sent."""
-        if at in statement and not begun and get_ident() == mine:
+        if at in statement and not begun and get_ident() == thread_id:
             begun.append(pool.submit(inside))
             begun[0].result(PATIENCE)
 
-    event.listen(db.engine, "before_cursor_execute", hear)
+    event.listen(db.engine, "before_cursor_execute", on_statement)
     try:
         with ThreadPoolExecutor(1) as pool:
             yield begun
     finally:
-        event.remove(db.engine, "before_cursor_execute", hear)
+        event.remove(db.engine, "before_cursor_execute", on_statement)
     assert begun, f"no statement contained {at}"
 
 

@@ -36,11 +36,11 @@ def plain(value: Any) -> Any:
     if isinstance(value, LEAVES):
         return value
     if isinstance(value, list | tuple):
-        return [plain(one) for one in value]
+        return [plain(item) for item in value]
     if isinstance(value, Mapping):
-        return "mapping", sorted(((plain(key), plain(one)) for key, one in value.items()), key=repr)
+        return "mapping", sorted(((plain(key), plain(item)) for key, item in value.items()), key=repr)
     if isinstance(value, Set):
-        return "set", sorted((plain(one) for one in value), key=repr)
+        return "set", sorted((plain(item) for item in value), key=repr)
     if isinstance(value, Flask | ModuleType):
         return type(value).__name__, value.name if isinstance(value, Flask) else value.__name__
     if isinstance(value, ManualClock):
@@ -107,4 +107,4 @@ def source(maker: Callable[..., Any]) -> str:
 def _source(file: Path, changed: int) -> str:
     """Hash a file together with the test helpers; `changed` only keys the cache."""
     files = [file, *sorted((TESTS / "makers").glob("*.py")), *sorted((TESTS / "support").glob("*.py"))]
-    return hashlib.sha256(b"".join(one.read_bytes() for one in files)).hexdigest()
+    return hashlib.sha256(b"".join(path.read_bytes() for path in files)).hexdigest()

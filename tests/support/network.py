@@ -44,8 +44,8 @@ class Network:
         _ip(f"link add {wire} type veth peer name eth0 netns {name}", f"link set {wire} master lan up")
         _ip(
             *(
-                f"-n {name} {said}"
-                for said in (f"address add {address}/24 dev eth0", "link set eth0 up", "link set lo up")
+                f"-n {name} {command}"
+                for command in (f"address add {address}/24 dev eth0", "link set eth0 up", "link set lo up")
             )
         )
         OWN.add(address)

@@ -49,11 +49,11 @@ def old_rows(engine: Engine) -> Iterator[OldRows]:
             raw: Any = connection.connection
             raw.execute("PRAGMA foreign_keys=OFF")
             found = connection.exec_driver_sql("SELECT name, sql FROM sqlite_master WHERE type = 'trigger'")
-            guards = found.all()
-            for name, _ in guards:
+            triggers = found.all()
+            for name, _ in triggers:
                 connection.exec_driver_sql(f"DROP TRIGGER {name}")
             yield OldRows(connection)
-            for _, sql in guards:
+            for _, sql in triggers:
                 connection.exec_driver_sql(sql)
         else:
             connection.execute(sa.text("SET session_replication_role = replica"))

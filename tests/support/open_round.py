@@ -13,9 +13,9 @@ from support.founded import PASSWORD
 
 def url(databases: Databases, kind: str, folder: Path, home: Path) -> str:
     """Return the URL of a fresh database with the open round, copying its keys into `home`."""
-    made = databases.fresh(kind, "open-round", partial(_fill, folder))
-    shutil.copytree(_home(folder, made) / "keys", home / "keys", dirs_exist_ok=True)
-    return made
+    database_url = databases.fresh(kind, "open-round", partial(_fill, folder))
+    shutil.copytree(_home(folder, database_url) / "keys", home / "keys", dirs_exist_ok=True)
+    return database_url
 
 
 def opened(folder: Path, made: str) -> datetime:
@@ -23,8 +23,8 @@ def opened(folder: Path, made: str) -> datetime:
     return datetime.fromisoformat((_home(folder, made) / "opened").read_text())
 
 
-def _fill(folder: Path, made: str) -> None:
-    """Set up the district and an open round in the database at the URL `made`."""
+def _fill(folder: Path, database_url: str) -> None:
+    """Set up the district and an open round in the database at the URL `database_url`."""
     from conftest import START
 
     from config import from_environment
@@ -37,10 +37,10 @@ def _fill(folder: Path, made: str) -> None:
     from support.boards import HANG
     from support.voting import Story
 
-    home = _home(folder, made)
+    home = _home(folder, database_url)
     environment = {
         "MICRO_PROJECTS_HOME": str(home),
-        "MICRO_PROJECTS_DATABASE_URL": made,
+        "MICRO_PROJECTS_DATABASE_URL": database_url,
         "MICRO_PROJECTS_BASE_URL": "http://127.0.0.1",
     }
     clock = ManualClock(START)
@@ -62,6 +62,6 @@ def _fill(folder: Path, made: str) -> None:
             engine.dispose()
 
 
-def _home(folder: Path, made: str) -> Path:
-    """Return the template's data folder for the database kind of the URL `made`."""
-    return folder / f"open-round-{made.split(':')[0].split('+')[0]}"
+def _home(folder: Path, database_url: str) -> Path:
+    """Return the template's data folder for the database kind of the URL `database_url`."""
+    return folder / f"open-round-{database_url.split(':')[0].split('+')[0]}"

@@ -35,7 +35,7 @@ def faults(html: str, headers: Mapping[str, str]) -> list[str]:
     if "'sha256-" in headers.get(
         "Content-Security-Policy", ""
     ):  # a standalone file allows inline code by hash
-        found = [one for one in found if one not in (INLINE_STYLE, NO_NONCE)]
+        found = [problem for problem in found if problem not in (INLINE_STYLE, NO_NONCE)]
     found += [f"id {name} is there {n} times" for name, n in page.ids.items() if n > 1]
     found += [
         f"{what} points at #{name}, which is not there" for what, name in page.points if name not in page.ids
@@ -175,12 +175,12 @@ class _Page:
             while self._open.pop() != tag:
                 pass
 
-    def _text(self, said: str) -> None:
+    def _text(self, text: str) -> None:
         """Record title text and visible text."""
         if "title" in self._open and "svg" not in self._open:
-            self.title += unescape(said)
+            self.title += unescape(text)
         if _SILENT.isdisjoint(self._open):
-            self.text.append(unescape(said))
+            self.text.append(unescape(text))
 
 
 def _values(attributes: str) -> dict[str, str]:

@@ -61,10 +61,10 @@ def read_code(picture: Image.Image) -> str:
     return found[0].text if len(found) == 1 else ""
 
 
-def _perspective(to: list[tuple[float, float]], of: list[tuple[float, float]]) -> list[float]:
-    """Solve for the eight perspective coefficients that map the points `to` onto the points `of`."""
+def _perspective(to: list[tuple[float, float]], source: list[tuple[float, float]]) -> list[float]:
+    """Solve for the eight perspective coefficients that map the points `to` onto the points `source`."""
     rows: list[list[float]] = []
-    for (x, y), (u, v) in zip(to, of, strict=True):
+    for (x, y), (u, v) in zip(to, source, strict=True):
         rows.append([x, y, 1, 0, 0, 0, -u * x, -u * y, u])
         rows.append([0, 0, 0, x, y, 1, -v * x, -v * y, v])
     for i in range(8):

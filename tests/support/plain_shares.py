@@ -126,19 +126,19 @@ def close_round(seed: int) -> RoundData:
     """
     r = random.Random(seed)
     scale, share = 10 ** r.randint(0, 8), 10 ** r.randint(3, 9)
-    both, one = (scale * r.randint(5, 9) + r.randint(0, 9) for _ in range(2))
-    other = one + r.randint(1, 9)
+    both, first = (scale * r.randint(5, 9) + r.randint(0, 9) for _ in range(2))
+    other = first + r.randint(1, 9)
     a = share * (both + other) * r.randint(5, 9) // 10 + r.randint(0, 9)
     p = (
         (share * (both + other) - a) * both // (both + other)
-        + share * one * r.randint(7, 9) // 10
+        + share * first * r.randint(7, 9) // 10
         + r.randint(0, 9)
     )
     costs = {"a": a, "b": a, "p": p, "q": p + r.choice([0, 0, 1, -1]), "x": 50 * a, "y": 60 * a}
     split = sorted(r.randint(0, both) for _ in range(2))
     parts = (split[0], split[1] - split[0], both - split[1])
-    kinds = {"ap": both, "p": one, "a": other, "q": one, "b": other}
+    kinds = {"ap": both, "p": first, "a": other, "q": first, "b": other}
     kinds |= {kind: n for kind, n in zip(("bq", "bqx", "bqxy"), parts, strict=True) if n}
     ballots = tuple((Ballot(tuple(kind)), n) for kind, n in sorted(kinds.items()))
-    budget = 2 * share * (both + one + other) + r.randint(0, 1)
+    budget = 2 * share * (both + first + other) + r.randint(0, 1)
     return RoundData(tuple(Project(n, c) for n, c in costs.items()), ballots, budget)

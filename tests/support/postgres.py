@@ -97,10 +97,10 @@ def _make(home: Path) -> None:
         os.chown(home, user["user"], user["group"])
     initdb = [_program("initdb"), "-D", home / "data", "-U", OWNER, "--auth=trust", "--no-sync"]
     with (home.parent / "postgres.log").open("wb") as log:
-        made = subprocess.run(
+        result = subprocess.run(
             [*initdb, "--encoding=UTF8", "--locale=C"], stdout=log, stderr=log, check=False, **_quiet(home)
         )
-    if made.returncode:
+    if result.returncode:
         raise RuntimeError("initdb failed:\n" + (home.parent / "postgres.log").read_text())
 
 

@@ -15,9 +15,9 @@ BASE = "/c/FT-LH/2026"
 
 def url(databases: Databases, folder: Path, home: Path) -> str:
     """Return the URL of a fresh SQLite copy of the template, copying its keys and files into `home`."""
-    made = databases.fresh("sqlite", "proposing", partial(fill, folder))
+    database_url = databases.fresh("sqlite", "proposing", partial(fill, folder))
     shutil.copytree(_home(folder), home, dirs_exist_ok=True)
-    return made
+    return database_url
 
 
 def reached(folder: Path) -> datetime:

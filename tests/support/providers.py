@@ -149,12 +149,12 @@ class Providers:
             "sign": sign == SIGN,
             "template": name and not re.search("http|www|【", text),
             "variables": set(re.findall(variable, text)) == set(values)
-            and all(re.fullmatch(allowed, one) for one in values.values()),
+            and all(re.fullmatch(allowed, value) for value in values.values()),
         }
         for rule, passed in checks.items():
             if not passed:
                 return SMS_ERRORS[rule][provider == "tencent"]
-        self.messages.append((phone, re.sub(variable, lambda one: values[one[1]], text)))
+        self.messages.append((phone, re.sub(variable, lambda match: values[match[1]], text)))
         return None
 
     def _aliyun(self, request):
@@ -191,7 +191,7 @@ class Providers:
         assert (body["SmsSdkAppId"], request.headers["X-TC-Region"]) == (APP, "ap-guangzhou")
         if request.headers["X-TC-Action"] == "SendSms":
             phone = body["PhoneNumberSet"][0].removeprefix("+86")
-            values = {str(n): one for n, one in enumerate(body["TemplateParamSet"], 1)}
+            values = {str(n): value for n, value in enumerate(body["TemplateParamSet"], 1)}
             error = self._accept_sms("tencent", phone, body["SignName"], body["TemplateId"], values)
             return {"SendStatusSet": [{"Code": error or "Ok", "SerialNo": f"s{len(self.messages)}"}]}
         assert (request.headers["X-TC-Action"], body["Offset"]) == ("PullSmsSendStatusByPhoneNumber", 0)

@@ -47,7 +47,7 @@ class Proxy:
         self.folder = folder
         with ExitStack() as held:
             free = [held.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(2)]
-            self.ports = [one.getsockname()[1] for one in free]
+            self.ports = [listener.getsockname()[1] for listener in free]
         self.http, self.https = f"http://127.0.0.1:{self.ports[0]}", f"https://127.0.0.1:{self.ports[1]}"
         (folder / "site.conf").write_text(self._here(SITE.read_text(), upstream))
         kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
@@ -65,7 +65,7 @@ class Proxy:
             ("listen 443 ", f"listen 127.0.0.1:{https} "),
             ("/etc/micro-projects/", f"{self.folder}/"),
             ("/var/log/nginx/", f"{self.folder}/site-"),
-            ("server 127.0.0.1:8000 fail_timeout=2s;", _servers([_whole(one) for one in upstream])),
+            ("server 127.0.0.1:8000 fail_timeout=2s;", _servers([_whole(server) for server in upstream])),
         ):
             assert there in site, there
             site = site.replace(there, here)
@@ -124,14 +124,14 @@ def proxy(folder: Path, *upstream: int | str) -> Iterator[Proxy]:
     program = shutil.which("nginx") or shutil.which("nginx", path="/usr/sbin")
     if program is None:
         report_missing("nginx is not installed (Debian: nginx-light)")
-    made = Proxy(folder, *upstream)
+    nginx = Proxy(folder, *upstream)
     certified(folder)
     subprocess.run(
         [program, "-e", f"{folder}/error.log", "-c", f"{folder}/nginx.conf"], check=True, timeout=30
     )
     number = int((folder / "pid").read_text())
     try:
-        yield made
+        yield nginx
     finally:
         os.kill(number, signal.SIGTERM)
         until = time.monotonic() + 20
@@ -149,5 +149,5 @@ def environment(environment: dict[str, str]) -> dict[str, str]:
 @pytest.fixture
 def proxied(live_server: str, tmp_path: Path) -> Iterator[Proxy]:
     """The application behind nginx."""
-    with proxy(tmp_path, int(live_server.rpartition(":")[2])) as made:
-        yield made
+    with proxy(tmp_path, int(live_server.rpartition(":")[2])) as nginx:
+        yield nginx

@@ -126,7 +126,7 @@ def addresses(app: Flask, method: str = "GET") -> Iterator[Address]:
 def _filled(rule: Rule, ask: Callable[[str], str | None]) -> str | None:
     """Return a route's path with its arguments filled in through `ask`, or None if a value is missing."""
     path = re.sub(r"<any\((\w+)[^>]*>", r"\1", rule.rule)  # the first of its choices
-    for name in (one for one in rule.arguments if f"{one}>" in path):
+    for name in (argument for argument in rule.arguments if f"{argument}>" in path):
         value = COMMUNITY if name == "place" else ask(_statement(rule.endpoint, name))
         if value is None:
             return None

@@ -33,8 +33,8 @@ def make(*, on_disk: bool = False) -> Path:
 
 def room(folder: Path) -> int:
     """Return the free bytes for a folder, capped by available memory if it is under `MEMORY`."""
-    free, told = shutil.disk_usage(folder).free, Path("/proc/meminfo")
-    if folder.is_relative_to(MEMORY) and (left := re.search(r"MemAvailable: +(\d+) kB", told.read_text())):
+    free, meminfo = shutil.disk_usage(folder).free, Path("/proc/meminfo")
+    if folder.is_relative_to(MEMORY) and (left := re.search(r"MemAvailable: +(\d+) kB", meminfo.read_text())):
         return min(free, int(left[1]) * 1024)
     return free
 

@@ -92,17 +92,17 @@ def _what_a_smooth_year_lacks(stage: Stage, going: list[str]) -> None:
     from micro_projects.web.context import now
     from micro_projects.web.transactions import begin_write
 
-    at, words = now(), Text("楼道扶手", "台阶陡。", "装扶手。", "3 栋", "住户", "works", Money.yuan(9_000))
+    at, text = now(), Text("楼道扶手", "台阶陡。", "装扶手。", "3 栋", "住户", "works", Money.yuan(9_000))
     resident = again().actor("resident30", at)
     with begin_write() as when:
-        actions.draft(resident, cycles.cycle(COMMUNITY, NEXT_YEAR_BEGAN.year), words, when)
+        actions.draft(resident, cycles.cycle(COMMUNITY, NEXT_YEAR_BEGAN.year), text, when)
     with begin_write() as when:
         speaking.ask(resident, proposals.by_code(going[0]), "worker", "什么时候能有答复？", when)
     with begin_write() as when:
-        one, other = (proposals.by_code(code) for code in going[:2])
-        author = people.actor(one.author_id, at)
+        first, other = (proposals.by_code(code) for code in going[:2])
+        author = people.actor(first.author_id, at)
         assert author is not None
-        text_actions.offer_merge(author, one, [other], words, when)
+        text_actions.offer_merge(author, first, [other], text, when)
     with begin_write() as when:
         asking.ask(resident, places.community(COMMUNITY), "name", {"name": "王小明"}, when)
 

@@ -52,9 +52,13 @@ def reloaded(response: Any, send: Any) -> None:
     """Resend the request and assert that it shows the same text and writes only audit entries."""
     environ = response.request.environ
     environ["wsgi.input"].seek(0)
-    with counted() as asked:
+    with counted() as statements:
         again = send(environ)
-    written = [one for one in asked if one.startswith(_WRITES) and not one.startswith("INSERT INTO journal")]
+    written = [
+        statement
+        for statement in statements
+        if statement.startswith(_WRITES) and not statement.startswith("INSERT INTO journal")
+    ]
     assert not written, f"reloading {response.request.path} writes {written}"
     assert again.status_code == 200, " ".join(_read(again))
     assert sorted(_read(again)) == sorted(_read(response)), response.request.path  # a ballot is shuffled

@@ -22,12 +22,12 @@ def settable(cluster: Path) -> Callable[[str], None] | None:
         file.write_text(offset)
 
     set_clock("+0")
-    told = {
+    environment = {
         "LD_PRELOAD": str(library),
         "FAKETIME_TIMESTAMP_FILE": str(file),
         "FAKETIME_NO_CACHE": "1",
         "FAKETIME_DONT_FAKE_MONOTONIC": "1",
         "FAKETIME_DISABLE_SHM": "1",
     }
-    (cluster / "environment.json").write_text(json.dumps(told))
+    (cluster / "environment.json").write_text(json.dumps(environment))
     return set_clock

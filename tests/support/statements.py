@@ -18,16 +18,16 @@ _FREE = ("BEGIN", "COMMIT", "ROLLBACK", "PRAGMA", "SAVEPOINT", "RELEASE")
 @contextmanager
 def counted() -> Iterator[list[str]]:
     """Yield a list that collects the SQL statements executed during the block."""
-    asked: list[str] = []
+    statements: list[str] = []
 
-    def hear(connection: Any, cursor: Any, statement: str, values: Any, context: Any, many: bool) -> None:
+    def record(connection: Any, cursor: Any, statement: str, values: Any, context: Any, many: bool) -> None:
         """Record a statement, unless it is in `_FREE` or refreshes a cache by the minute rather than by request."""
         cached = context is not None and context.execution_options.get("fills_process_cache")
         if not cached and not statement.lstrip().upper().startswith(_FREE):
-            asked.append(" ".join(statement.split()))
+            statements.append(" ".join(statement.split()))
 
-    event.listen(Engine, "before_cursor_execute", hear)
+    event.listen(Engine, "before_cursor_execute", record)
     try:
-        yield asked
+        yield statements
     finally:
-        event.remove(Engine, "before_cursor_execute", hear)
+        event.remove(Engine, "before_cursor_execute", record)

@@ -46,14 +46,14 @@ def keeping(run: Path, url: str, stage: Stage) -> Callable[[str], object]:
 
 def _keep(run: Path, url: str, stage: Stage, path: str) -> None:
     """Snapshot the data folder, database and time if `path` marks a stage not yet saved."""
-    kept = run / "stations" / STATIONS.get(path, "")
-    if path not in STATIONS or kept.exists():
+    snapshot = run / "stations" / STATIONS.get(path, "")
+    if path not in STATIONS or snapshot.exists():
         return
-    shutil.copytree(stage.app.extensions["settings"].home, kept)
-    source, target = sqlite3.connect(url.removeprefix("sqlite:///")), sqlite3.connect(kept / DATABASE)
+    shutil.copytree(stage.app.extensions["settings"].home, snapshot)
+    source, target = sqlite3.connect(url.removeprefix("sqlite:///")), sqlite3.connect(snapshot / DATABASE)
     source.backup(target)
     source.close(), target.close()
-    kept.with_suffix(".at").write_text(stage.clock.at.isoformat())
+    snapshot.with_suffix(".at").write_text(stage.clock.at.isoformat())
 
 
 @contextlib.contextmanager
@@ -85,18 +85,18 @@ def _over(run: Path, databases: Databases, copy: Path) -> Flask:
 
 def _at(run: Path, databases: Databases, name: str, copy: Path) -> Flask:
     """Return an application on a copy of the snapshot `name`, applying its extra steps on first use."""
-    kept = run / "stations" / name
+    snapshot = run / "stations" / name
     ballot.opening(databases, run)
     with rundir.turn(run, "stations"):
-        note, done = kept.with_suffix(".at"), kept.with_suffix(".done")
+        note, done = snapshot.with_suffix(".at"), snapshot.with_suffix(".done")
         at = datetime.fromisoformat(note.read_text())
         if name in FINISHED and not done.exists():
-            with continued(kept, f"sqlite:///{kept / DATABASE}", at) as stage:
+            with continued(snapshot, f"sqlite:///{snapshot / DATABASE}", at) as stage:
                 FINISHED[name](stage)
                 at = stage.clock.at
             note.write_text(at.isoformat())
             done.touch()
-    shutil.copytree(kept, copy)
+    shutil.copytree(snapshot, copy)
     return _app(copy, f"sqlite:///{copy / DATABASE}", at)
 
 

@@ -46,11 +46,11 @@ class Story:
         Story.fell = secrets.token_hex(8)
         place = self.founded.place()
         with begin_write():
-            made = journal.new_subject("proposal", code, place.id, place.path)
+            subject = journal.new_subject("proposal", code, place.id, place.path)
         (self.app.extensions["settings"].home / "photo").write_text(code)
         self.clock.forward(timedelta(days=2))
         self.code = code
-        return made
+        return subject
 
 
 Again = Callable[[], Story]
@@ -115,11 +115,11 @@ def test_what_nobody_asked_for_gives_way(tmp_path):
     for name, minutes in (("old", 16), ("lately", 14)):
         (tmp_path / "kept" / name).mkdir(parents=True)
         (tmp_path / f"kept_{name}.sqlite3").touch()
-        (told := tmp_path / "kept" / name / "told").touch()
-        os.utime(told, (told.stat().st_mtime - minutes * 60,) * 2)
+        (result_file := tmp_path / "kept" / name / "told").touch()
+        os.utime(result_file, (result_file.stat().st_mtime - minutes * 60,) * 2)
     assert [kept.forget_unused(Databases(tmp_path)) for _ in range(2)] == [True, False]
-    assert [one.name for one in (tmp_path / "kept").iterdir()] == ["lately"]
-    assert [one.name for one in tmp_path.glob("*.sqlite3")] == ["kept_lately.sqlite3"]
+    assert [path.name for path in (tmp_path / "kept").iterdir()] == ["lately"]
+    assert [path.name for path in tmp_path.glob("*.sqlite3")] == ["kept_lately.sqlite3"]
 
 
 @pytest.mark.each_database
@@ -140,9 +140,9 @@ def test_a_state_stays_while_it_is_asked_for_and_is_made_again_once_it_went(agai
 
 @pytest.mark.skipif(not rundir.MEMORY.is_dir(), reason="no folder in memory")
 def test_what_processes_hold_is_no_room():
-    whole = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
+    total = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE")
     own = int(Path("/proc/self/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
-    assert 0 < rundir.room(rundir.MEMORY) < whole - own
+    assert 0 < rundir.room(rundir.MEMORY) < total - own
 
 
 def test_what_is_made_again_falls_the_same_way(again, monkeypatch):

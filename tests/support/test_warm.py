@@ -15,10 +15,10 @@ def connected(url: str, many: int = 1) -> tuple[list[object], list[list[str]]]:
     """So many connections at once: which they were, and whom each of them read."""
     engine = create_engine(url)
     every = [engine.connect() for _ in range(many)]
-    read = [list(one.exec_driver_sql(NAMES).scalars()) for one in every]
-    own = [one.connection.driver_connection for one in every]
-    for one in every:
-        one.close()
+    read = [list(connection.exec_driver_sql(NAMES).scalars()) for connection in every]
+    own = [connection.connection.driver_connection for connection in every]
+    for connection in every:
+        connection.close()
     engine.dispose()
     return own, read
 

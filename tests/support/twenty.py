@@ -90,7 +90,7 @@ Scene = Callable[["Stage", Cast], None]
 
 def among(cast: Cast, *words: str) -> Cast:
     """Return the projects whose scenario includes any of these incident keywords."""
-    return [one for one in cast if one.life.has(*words)]
+    return [project for project in cast if project.life.has(*words)]
 
 
 def scenes() -> Sequence[Scene]:
@@ -112,7 +112,7 @@ def ended(folder: Path) -> datetime:
     return datetime.fromisoformat((folder / "twenty-ended").read_text())
 
 
-def _play(lives: Sequence[Life], folder: Path, url: str) -> None:
+def _play(scenarios: Sequence[Life], folder: Path, url: str) -> None:
     """Migrate the database at `url` and simulate all scenarios while checking the ledger."""
     from micro_projects.ops import migrations
     from support import twenty_approving
@@ -123,7 +123,7 @@ def _play(lives: Sequence[Life], folder: Path, url: str) -> None:
     migrations.upgrade(engine)
     engine.dispose()
     with staged(folder / "twenty-home", url, BEGAN) as stage, watched(stage.app):
-        cast = twenty_approving.approved(stage, lives)
+        cast = twenty_approving.approved(stage, scenarios)
         for scene in scenes():
             scene(stage, cast)
         (folder / "twenty-ended").write_text(stage.clock.now().isoformat())

@@ -62,14 +62,14 @@ def approved(stage: Stage, lives: Sequence[Life]) -> Cast:
     meeting.hold(stage, COMMUNITY, lambda text: (15, 0, 1))
     _until(stage, cast, "advanced")
     _each(stage, cast, _meet_conditions)
-    _vote(stage, f"{COMMUNITY}-2026-R1", [one.code for one in cast])
+    _vote(stage, f"{COMMUNITY}-2026-R1", [project.code for project in cast])
     meeting.hold(stage, COMMUNITY, lambda text: (15, 0, 1))
-    stage.until(lambda: all(_released(stage, one) for one in cast), 20, "D3 lets go")
-    for number, one in enumerate(cast, 1):
-        refused = one.life.has("refused")
+    stage.until(lambda: all(_released(stage, project) for project in cast), 20, "D3 lets go")
+    for number, project in enumerate(cast, 1):
+        refused = project.life.has("refused")
         resolving.approve(
             stage,
-            one.code,
+            project.code,
             number,
             ground=next(iter(LEGAL_GROUNDS)) if refused else "",
             reason="所在地块已列入市政改造，另行安排。" if refused else "",
@@ -96,17 +96,17 @@ def _day(begun: datetime, days: int) -> datetime:
     return datetime.combine((begun + timedelta(days=days)).astimezone(ZONE).date(), time(10), ZONE)
 
 
-def _proposed(stage: Stage, lives: Sequence[Life]) -> Cast:
+def _proposed(stage: Stage, scenarios: Sequence[Life]) -> Cast:
     """Submit, second and screen one proposal per scenario, and return them."""
     cast = []
     with stage.app.app_context():
         story = _story(stage)
-        for n, life in enumerate(lives, 1):
-            words = replace(TEXT, title=life.title, kind=life.kind, estimate=Money.yuan(life.cost))
-            made = story.seconded(words, f"resident{n:02d}", by=n + 1)
+        for n, scenario in enumerate(scenarios, 1):
+            text = replace(TEXT, title=scenario.title, kind=scenario.kind, estimate=Money.yuan(scenario.cost))
+            proposal = story.seconded(text, f"resident{n:02d}", by=n + 1)
             with begin_write() as now:
-                screening_actions.screen(story.as_("officer"), made, True, None, "形式要件齐备。", now)
-            cast.append(Played(life, made.code))
+                screening_actions.screen(story.as_("officer"), proposal, True, None, "形式要件齐备。", now)
+            cast.append(Played(scenario, proposal.code))
         db.session.remove()
     return cast
 
@@ -116,13 +116,13 @@ def _story(stage: Stage) -> Story:
     return Story(stage.app, stage.clock, again(), cycles.cycle(COMMUNITY, 2026).id)
 
 
-def _each(stage: Stage, cast: Cast, do: Callable[[Actor, Proposal, datetime], None]) -> None:
-    """Call `do` as the officer on each proposal, one transaction each."""
+def _each(stage: Stage, cast: Cast, action: Callable[[Actor, Proposal, datetime], None]) -> None:
+    """Call `action` as the officer on each proposal, one transaction each."""
     with stage.app.app_context():
         officer = _story(stage).as_("officer")
-        for one in cast:
+        for project in cast:
             with begin_write() as now:
-                do(officer, proposals.by_code(one.code), now)
+                action(officer, proposals.by_code(project.code), now)
         db.session.remove()
 
 
@@ -139,18 +139,18 @@ def _meet_conditions(officer: Actor, proposal: Proposal, now: datetime) -> None:
 def _until(stage: Stage, cast: Cast, state: str) -> None:
     """Advance until all proposals are in `state`."""
 
-    def there() -> bool:
+    def is_reached() -> bool:
         """Return whether all proposals have reached the state."""
         with stage.app.app_context():
-            return all(proposals.by_code(one.code).state == state for one in cast)
+            return all(proposals.by_code(project.code).state == state for project in cast)
 
-    stage.until(there, 40, state)
+    stage.until(is_reached, 40, state)
 
 
-def _released(stage: Stage, one: Played) -> bool:
+def _released(stage: Stage, project: Played) -> bool:
     """Return whether the result notice (D3) has released the proposal."""
     with stage.app.app_context():
-        found = notices.newest(proposals.by_code(one.code).id, "D3")
+        found = notices.newest(proposals.by_code(project.code).id, "D3")
         return found is not None and found[1].released_at is not None
 
 

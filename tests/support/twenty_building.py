@@ -64,59 +64,61 @@ def look(stage: Stage, one: Played, number: int, passed: str = "yes") -> None:
 
 def begin(stage: Stage, cast: Cast) -> None:
     """Pay the advances and suspend the projects marked ``suspended``."""
-    for one in cast:
-        if one.life.advance:
-            pay(stage, one, "advance", str(one.life.advance))
+    for project in cast:
+        if project.life.advance:
+            pay(stage, project, "advance", str(project.life.advance))
     until = stage.clock.at.astimezone(ZONE).date() + timedelta(days=30)
-    for one in among(cast, "suspended"):
+    for project in among(cast, "suspended"):
         stage.by("officer").submit(
-            f"{one.path}/suspend", reason="连续下雨，屋面没有干。", until_on=f"{until:%Y-%m-%d}"
+            f"{project.path}/suspend", reason="连续下雨，屋面没有干。", until_on=f"{until:%Y-%m-%d}"
         )
 
 
 def first_milestones(stage: Stage, cast: Cast) -> None:
     """Complete and pay the first milestone of multi-milestone projects, including four kinds of payment incident."""
     stage.pass_days(8)
-    working = [one for one in cast if len(one.life.parts) > 1 and not one.life.has("suspended")]
-    for one in working:
-        show(stage, one, 1)
+    working = [
+        project for project in cast if len(project.life.parts) > 1 and not project.life.has("suspended")
+    ]
+    for project in working:
+        show(stage, project, 1)
     stage.pass_days(1)
-    for one in working:
-        look(stage, one, 1)
-        amount = str(one.life.parts[0])
-        if one.life.has("payment_returned"):
-            _returned(stage, one, amount)
-        if one.life.has("frozen"):
-            _frozen(stage, one, amount)
-        elif one.life.has("held"):
-            _held(stage, one, amount)
+    for project in working:
+        look(stage, project, 1)
+        amount = str(project.life.parts[0])
+        if project.life.has("payment_returned"):
+            _returned(stage, project, amount)
+        if project.life.has("frozen"):
+            _frozen(stage, project, amount)
+        elif project.life.has("held"):
+            _held(stage, project, amount)
         else:
-            pay(stage, one, "milestone:1", amount)
-        if one.life.has("payment_reversed"):
-            _reversed(stage, one, amount)
+            pay(stage, project, "milestone:1", amount)
+        if project.life.has("payment_reversed"):
+            _reversed(stage, project, amount)
 
 
-def _returned(stage: Stage, one: Played, amount: str) -> None:
+def _returned(stage: Stage, project: Played, amount: str) -> None:
     """Request a payment and have it returned for a wrong invoice."""
-    page = ask(stage, one, "milestone:1", amount)
+    page = ask(stage, project, "milestone:1", amount)
     stage.by("worker2").submit(f"{page}/return", "/return", reason="发票抬头写错了，请重开。")
 
 
-def _reversed(stage: Stage, one: Played, amount: str) -> None:
+def _reversed(stage: Stage, project: Played, amount: str) -> None:
     """Reverse the latest payment as bounced by the bank, then pay it again."""
-    page = f"{one.path}/payments/{one.payments}"
+    page = f"{project.path}/payments/{project.payments}"
     stage.by("finance").submit(f"{page}/reverse", "/reverse", cause="bank", reason="收款账号少写一位。")
     stage.by("officer").submit(f"{page}/reverse/confirm", "/confirm")
-    pay(stage, one, "milestone:1", amount)
+    pay(stage, project, "milestone:1", amount)
 
 
-def _frozen(stage: Stage, one: Played, amount: str) -> None:
+def _frozen(stage: Stage, project: Played, amount: str) -> None:
     """Check that a court freeze blocks a payment, then lift it and release the payment."""
     stage.by("district").submit(
-        f"{MONEY}/freezes/new", of=one.code, ground="court", document="（2026）粤0304执保58号"
+        f"{MONEY}/freezes/new", of=project.code, ground="court", document="（2026）粤0304执保58号"
     )
     stage.by("finance").submit(f"{MONEY}/freezes/1", "/confirm")
-    page = ask(stage, one, "milestone:1", amount)
+    page = ask(stage, project, "milestone:1", amount)
     stage.by("worker2").submit(page, "/verify")
     _not_released(stage, page, "冻结")
     stage.by("district").submit(f"{MONEY}/freezes/1/thaw", document="（2026）粤0304执保58号之一")
@@ -124,13 +126,13 @@ def _frozen(stage: Stage, one: Played, amount: str) -> None:
     stage.by("finance").submit(page, "/release")
 
 
-def _held(stage: Stage, one: Played, amount: str) -> None:
+def _held(stage: Stage, project: Played, amount: str) -> None:
     """Check that a supervisor's finding holds a payment, then close it and release the payment."""
-    supervisor = stage.by(one.supervisors[0])
+    supervisor = stage.by(project.supervisors[0])
     found = supervisor.submit(
-        f"/findings/new/project/{one.code}", severity="defect", text="膨胀螺丝有两颗没有拧紧。", hold="y"
+        f"/findings/new/project/{project.code}", severity="defect", text="膨胀螺丝有两颗没有拧紧。", hold="y"
     )
-    page = ask(stage, one, "milestone:1", amount)
+    page = ask(stage, project, "milestone:1", amount)
     stage.by("worker2").submit(page, "/verify")
     _not_released(stage, page, "暂缓")
     stage.by("worker1").submit(found.path, "/answer", text="已全部复紧，并逐颗检查。")
@@ -147,9 +149,9 @@ def _not_released(stage: Stage, path: str, why: str) -> None:
 
 def change(stage: Stage, cast: Cast) -> None:
     """Simulate variations (X6), terminations and contractor replacement, with council votes where required."""
-    for one in among(cast, "vary"):
-        amount = one.life.yuan("vary")
-        page = stage.by("worker1").get(f"{one.path}/vary")
+    for project in among(cast, "vary"):
+        amount = project.life.yuan("vary")
+        page = stage.by("worker1").get(f"{project.path}/vary")
         last = page.form("/vary", frozenset({"milestone"})).choices["milestone"][-1]
         stage.by("worker1").send(
             page,
@@ -159,27 +161,31 @@ def change(stage: Stage, cast: Cast) -> None:
             amount=str(abs(amount)),
             reason="现场情况和图纸不一样。",
         )
-    small = [one for one in among(cast, "vary") if abs(one.life.yuan("vary")) * 10 <= one.life.contract]
-    for one in small:
-        stage.by("officer").submit(f"{one.path}/variation", "/variation")
-    for one in among(cast, "given_up", "nobody_quotes"):
-        fault = "contractor" if one.life.has("given_up") else "nobody"
+    small = [
+        project
+        for project in among(cast, "vary")
+        if abs(project.life.yuan("vary")) * 10 <= project.life.contract
+    ]
+    for project in small:
+        stage.by("officer").submit(f"{project.path}/variation", "/variation")
+    for project in among(cast, "given_up", "nobody_quotes"):
+        fault = "contractor" if project.life.has("given_up") else "nobody"
         stage.by("worker1").submit(
-            f"{one.path}/termination", "/termination", fault=fault, reason="没有单位能把它做完。"
+            f"{project.path}/termination", "/termination", fault=fault, reason="没有单位能把它做完。"
         )
-    for one in among(cast, "given_up"):
-        stage.by(one.contractor).submit(
-            f"{one.path}/termination/side", "/side", text="工人都走了，做不下去。"
+    for project in among(cast, "given_up"):
+        stage.by(project.contractor).submit(
+            f"{project.path}/termination/side", "/side", text="工人都走了，做不下去。"
         )
     _replace(stage, among(cast, "replaced"))
     meeting.hold(stage, COMMUNITY, lambda text: (15, 0, 1))
-    for one in among(cast, "vary"):
-        if one not in small:
-            stage.by("officer").submit(f"{one.path}/variation", "/variation")
-    for one in among(cast, "given_up", "nobody_quotes"):
-        stage.by("officer").submit(f"{one.path}/terminate", "/terminate")
-    for one in among(cast, "given_up"):
-        stage.by("finance").submit(f"{one.path}/reclaim", "/reclaim")
+    for project in among(cast, "vary"):
+        if project not in small:
+            stage.by("officer").submit(f"{project.path}/variation", "/variation")
+    for project in among(cast, "given_up", "nobody_quotes"):
+        stage.by("officer").submit(f"{project.path}/terminate", "/terminate")
+    for project in among(cast, "given_up"):
+        stage.by("finance").submit(f"{project.path}/reclaim", "/reclaim")
 
 
 NEXT_CONTRACT = 19_000
@@ -189,47 +195,51 @@ NEXT_CONTRACT = 19_000
 def _replace(stage: Stage, cast: Cast) -> None:
     """End these projects' contracts, reclaim their advances and invite new bids (X3)."""
     opens = stage.clock.at + timedelta(days=2)
-    for one in cast:
+    for project in cast:
         why = {"fault": "nobody", "reason": "双方同意提前结束合同。"}
-        stage.by("officer").submit(f"{one.path}/replace", "/replace", **why)
-        stage.by(one.contractor).submit(f"{one.path}/termination/side", "/side", text="我们同意。")
-        stage.by("finance").submit(f"{one.path}/replace/decision", "/decision", replace="yes")
-        stage.by("finance").submit(f"{one.path}/reclaim", "/reclaim")  # the advance it did not earn: ¥6,000
-        buying.invite_again(stage, one, {1: NEXT_CONTRACT}, opens)
+        stage.by("officer").submit(f"{project.path}/replace", "/replace", **why)
+        stage.by(project.contractor).submit(f"{project.path}/termination/side", "/side", text="我们同意。")
+        stage.by("finance").submit(f"{project.path}/replace/decision", "/decision", replace="yes")
+        stage.by("finance").submit(
+            f"{project.path}/reclaim", "/reclaim"
+        )  # the advance it did not earn: ¥6,000
+        buying.invite_again(stage, project, {1: NEXT_CONTRACT}, opens)
 
 
 def take_over(stage: Stage, cast: Cast) -> None:
     """Award and sign the replacement contracts and resume the suspended projects."""
     replaced = among(cast, "replaced")
-    for one in replaced:
-        stage.by("worker1").submit(f"{one.path}/procurement", "/procurement/open")
-        buying.choose(stage, one)
-    stage.until(lambda: all(buying.let_go(stage, one, "E1") for one in replaced), 20, "the new award stands")
-    for one in replaced:
-        buying.contract(stage, one, NEXT_CONTRACT, 0, (NEXT_CONTRACT,))
+    for project in replaced:
+        stage.by("worker1").submit(f"{project.path}/procurement", "/procurement/open")
+        buying.choose(stage, project)
+    stage.until(
+        lambda: all(buying.let_go(stage, project, "E1") for project in replaced), 20, "the new award stands"
+    )
+    for project in replaced:
+        buying.contract(stage, project, NEXT_CONTRACT, 0, (NEXT_CONTRACT,))
     stage.pass_days(1)
-    for one in replaced:
-        stage.by("worker1").submit(f"{one.path}/start")
-    for one in among(cast, "suspended"):
-        stage.by("officer").submit(f"{one.path}/resume", reason="天晴，屋面已经干透。")
+    for project in replaced:
+        stage.by("worker1").submit(f"{project.path}/start")
+    for project in among(cast, "suspended"):
+        stage.by("officer").submit(f"{project.path}/resume", reason="天晴，屋面已经干透。")
 
 
 def other_milestones(stage: Stage, cast: Cast) -> None:
     """Complete the remaining milestones and pay all but the last; one is rejected first."""
-    going = [one for one in cast if not one.life.has("given_up", "nobody_quotes")]
-    left = {one.code: remaining(one) for one in going}
-    for one in going:
-        for number in left[one.code]:
-            show(stage, one, number)
+    going = [project for project in cast if not project.life.has("given_up", "nobody_quotes")]
+    left = {project.code: remaining(project) for project in going}
+    for project in going:
+        for number in left[project.code]:
+            show(stage, project, number)
     stage.pass_days(1)
-    for one in going:
-        if one.life.has("sent_back"):
-            look(stage, one, 2, "no")
-            show(stage, one, 2)
-        for number in left[one.code]:
-            look(stage, one, number)
-        for number in left[one.code][:-1]:
-            pay(stage, one, f"milestone:{number}", str(one.life.parts[number - 1]))
+    for project in going:
+        if project.life.has("sent_back"):
+            look(stage, project, 2, "no")
+            show(stage, project, 2)
+        for number in left[project.code]:
+            look(stage, project, number)
+        for number in left[project.code][:-1]:
+            pay(stage, project, f"milestone:{number}", str(project.life.parts[number - 1]))
 
 
 def remaining(one: Played) -> list[int]:

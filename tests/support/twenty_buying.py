@@ -41,19 +41,19 @@ def register_firms(stage: Stage, cast: Cast) -> None:
 
 def invite(stage: Stage, cast: Cast) -> None:
     """Drop refused projects, add volunteers and contributions, invite bids and submit them."""
-    cast[:] = [one for one in cast if not one.life.has("refused")]
-    for n, one in enumerate(cast):
+    cast[:] = [project for project in cast if not project.life.has("refused")]
+    for n, project in enumerate(cast):
         for k in (21 + 2 * n, 22 + 2 * n):
-            stage.by(f"resident{k:02d}").submit(f"{one.path}/supervise", "/supervise", declared="y")
-    for one in among(cast, "contributed"):
-        base = f"{one.path}/sources"
+            stage.by(f"resident{k:02d}").submit(f"{project.path}/supervise", "/supervise", declared="y")
+    for project in among(cast, "contributed"):
+        base = f"{project.path}/sources"
         terms = {"party": "organisation", "name": "莲花药店", "amount": "10000", "document": "莲社出资1号"}
         stage.by("worker1").submit(f"{base}/new", **terms)
         stage.by("finance").submit(f"{base}/1/arrived", amount="10000", reference="回单1")
     opens = _opening(stage, cast)
-    for one in cast:
-        _invite(stage, one, f"{one.path}/procure", opens)
-        _quote(stage, one, _quotes(one))
+    for project in cast:
+        _invite(stage, project, f"{project.path}/procure", opens)
+        _quote(stage, project, _quotes(project))
     stage.go(opens + timedelta(minutes=5))
 
 
@@ -64,24 +64,24 @@ def _opening(stage: Stage, cast: Cast) -> datetime:
     return max(last, stage.clock.at + timedelta(days=5)) + timedelta(hours=10)
 
 
-def _invite(stage: Stage, one: Played, path: str, opens: datetime) -> None:
+def _invite(stage: Stage, project: Played, path: str, opens: datetime) -> None:
     """Submit the invitation to bid at `path` as the officer."""
-    text = f"{one.life.title}：按立项文本报价，含材料、人工和一年质保。金额较小的只向一家询价。"
+    text = f"{project.life.title}：按立项文本报价，含材料、人工和一年质保。金额较小的只向一家询价。"
     stage.by("officer").submit(path, text=text, opens_at=f"{opens.astimezone(ZONE):%Y-%m-%dT%H:%M}")
 
 
-def _quotes(one: Played) -> dict[int, int]:
+def _quotes(project: Played) -> dict[int, int]:
     """Return a scenario's bids as contractor number to price."""
-    price, life = one.life.contract, one.life
-    if life.has("nobody_quotes"):
+    price, scenario = project.life.contract, project.life
+    if scenario.has("nobody_quotes"):
         return {}
-    if life.has("award_falls"):
+    if scenario.has("award_falls"):
         return {1: price - 1_000, 2: price, 3: price + 1_000}
-    if life.has("too_few"):
+    if scenario.has("too_few"):
         return {1: price + 500, 2: price}
-    if life.has("several"):
+    if scenario.has("several"):
         return {1: price + 2_000, 2: price, 3: price + 1_000}
-    return {usual_firm(life): price}
+    return {usual_firm(scenario): price}
 
 
 def usual_firm(life: Life) -> int:
@@ -89,29 +89,29 @@ def usual_firm(life: Life) -> int:
     return 4 if life.has("given_up") else len(life.title) % 3 + 1
 
 
-def _quote(stage: Stage, one: Played, quotes: dict[int, int]) -> None:
+def _quote(stage: Stage, project: Played, quotes: dict[int, int]) -> None:
     """Submit each contractor's bid for a project."""
-    for firm, amount in quotes.items():
-        stage.by(f"contractor{firm}").submit(
-            f"{one.path}/quote", "/quote", amount=str(amount), days="40", text="含材料、人工和一年质保。"
+    for contractor, amount in quotes.items():
+        stage.by(f"contractor{contractor}").submit(
+            f"{project.path}/quote", "/quote", amount=str(amount), days="40", text="含材料、人工和一年质保。"
         )
 
 
 def award(stage: Stage, cast: Cast) -> None:
     """Open the bids and award the projects, inviting again where there are too few."""
-    for one in cast:
-        stage.by("worker1").submit(f"{one.path}/procurement", "/procurement/open")
-        if one.life.has("too_few"):
+    for project in cast:
+        stage.by("worker1").submit(f"{project.path}/procurement", "/procurement/open")
+        if project.life.has("too_few"):
             page = stage.by("officer").tries(
-                f"{one.path}/award", "/award", contractor=_choices(stage, one)[0]
+                f"{project.path}/award", "/award", contractor=_choices(stage, project)[0]
             )
             assert "规定至少3份" in page.text, page.text
-        elif not one.life.has("nobody_quotes"):
-            choose(stage, one)
+        elif not project.life.has("nobody_quotes"):
+            choose(stage, project)
     few = among(cast, "too_few")
     opens = _opening(stage, few)
-    for one in few:
-        invite_again(stage, one, {2: one.life.contract}, opens)
+    for project in few:
+        invite_again(stage, project, {2: project.life.contract}, opens)
 
 
 def invite_again(stage: Stage, one: Played, quotes: dict[int, int], opens: datetime) -> None:
@@ -120,9 +120,9 @@ def invite_again(stage: Stage, one: Played, quotes: dict[int, int], opens: datet
     _quote(stage, one, quotes)
 
 
-def _choices(stage: Stage, one: Played) -> list[str]:
+def _choices(stage: Stage, project: Played) -> list[str]:
     """Return the bidder choices on a project's award form."""
-    page = stage.by("officer").get(f"{one.path}/award")
+    page = stage.by("officer").get(f"{project.path}/award")
     return page.form("/award", frozenset({"contractor"})).choices["contractor"]
 
 
@@ -136,56 +136,56 @@ def choose(stage: Stage, one: Played, which: int = 0) -> Page:
 def draw_supervisors(stage: Stage, cast: Cast) -> None:
     """Draw every project's supervisors with one public number (X2)."""
     due = stage.clock.at + timedelta(days=1)
-    lots = [
+    draws = [
         stage.by("worker1").submit(
-            f"{one.path}/supervise/lot",
+            f"{project.path}/supervise/lot",
             "/lot",
             number_source="福利彩票 3D 次日开奖号码",
             number_due_at=f"{due.astimezone(ZONE):%Y-%m-%dT%H:%M}",
         )
-        for one in cast
+        for project in cast
     ]
     stage.go(due + timedelta(hours=1))
-    for one, lot in zip(cast, lots, strict=True):
+    for project, draw in zip(cast, draws, strict=True):
         for login in ("worker1", "affairs"):
-            stage.by(login).submit(lot.path, "/number", number="407")
+            stage.by(login).submit(draw.path, "/number", number="407")
         with stage.app.app_context():
-            drawn = sorted(project_hooks.find_project_supervisors(projects.project(one.code).id))
-            one.supervisors = [db.session.get_one(Account, person).login for person in drawn]
+            drawn = sorted(project_hooks.find_project_supervisors(projects.project(project.code).id))
+            project.supervisors = [db.session.get_one(Account, person).login for person in drawn]
 
 
 def object_to_awards(stage: Stage, cast: Cast) -> None:
     """Uphold an objection to an award and choose the next bid; then award the re-invited projects."""
-    for one in among(cast, "award_falls"):
+    for project in among(cast, "award_falls"):
         page = stage.by("contractor3").submit(
-            f"/notices/{one.code}-E1/object",
+            f"/notices/{project.code}-E1/object",
             "/object",
-            about=one.code,
+            about=project.code,
             text="中选单位的报价没有包含质保。",
         )
         stage.by("officer2").submit(page.path, "/acknowledge")
         stage.by("officer2").submit(
             page.path, "/decide", outcome="substance", answer="核对属实：报价不含质保，不能中选。"
         )
-        choose(stage, one, 1)
+        choose(stage, project, 1)
     few = among(cast, "too_few")
     with stage.app.app_context():
-        opens = [projects.procurement(projects.project(one.code).id) for one in few]
-    stage.go(max(one.opens_at for one in opens if one) + timedelta(minutes=5))
-    for one in few:
-        stage.by("worker1").submit(f"{one.path}/procurement", "/procurement/open")
-        choose(stage, one)
+        opens = [projects.procurement(projects.project(project.code).id) for project in few]
+    stage.go(max(procurement.opens_at for procurement in opens if procurement) + timedelta(minutes=5))
+    for project in few:
+        stage.by("worker1").submit(f"{project.path}/procurement", "/procurement/open")
+        choose(stage, project)
 
 
 def sign(stage: Stage, cast: Cast) -> None:
     """Wait for the award notices, sign the contracts and start work the next day (X4)."""
-    signing = [one for one in cast if not one.life.has("nobody_quotes")]
-    stage.until(lambda: all(let_go(stage, one, "E1") for one in signing), 20, "E1 lets go")
-    for one in signing:
-        contract(stage, one, one.life.contract, one.life.advance, one.life.parts)
+    signing = [project for project in cast if not project.life.has("nobody_quotes")]
+    stage.until(lambda: all(let_go(stage, project, "E1") for project in signing), 20, "E1 lets go")
+    for project in signing:
+        contract(stage, project, project.life.contract, project.life.advance, project.life.parts)
     stage.pass_days(1)
-    for one in signing:
-        stage.by("worker1").submit(f"{one.path}/start")
+    for project in signing:
+        stage.by("worker1").submit(f"{project.path}/start")
 
 
 def let_go(stage: Stage, one: Played, kind: str) -> bool:
@@ -220,10 +220,10 @@ def contract(stage: Stage, one: Played, amount: int, advance: int, parts: tuple[
         **rows,
     )
     with stage.app.app_context():
-        made = projects.award(projects.project(one.code).id)
-        assert made is not None
-        firm = db.session.get_one(Contractor, made.contractor_id)
-        one.contractor = db.session.get_one(Account, firm.person_id).login
+        award_row = projects.award(projects.project(one.code).id)
+        assert award_row is not None
+        contractor = db.session.get_one(Contractor, award_row.contractor_id)
+        one.contractor = db.session.get_one(Account, contractor.person_id).login
 
 
 SCENES = (register_firms, invite, award, draw_supervisors, object_to_awards, sign)

@@ -34,64 +34,66 @@ def accept(stage: Stage, cast: Cast) -> None:
         signed = projects.contract(projects.project(among(cast, "late")[0].code).id)
         assert signed is not None
     stage.go(datetime.combine(signed.ends_on + timedelta(days=DAYS_LATE), time(10), ZONE))
-    for one in going:
-        stage.by(one.contractor).submit(f"{one.path}/acceptance/request", text="全部完成，现场已清理。")
-        _look(stage, one, 2 if one.life.has("fails_acceptance") else 0)
-    for one in going:
+    for project in going:
+        stage.by(project.contractor).submit(
+            f"{project.path}/acceptance/request", text="全部完成，现场已清理。"
+        )
+        _look(stage, project, 2 if project.life.has("fails_acceptance") else 0)
+    for project in going:
         today = f"{stage.clock.at.astimezone(ZONE):%Y-%m-%d}"
         stage.by("officer").submit(
-            f"{one.path}/acceptance/accept",
+            f"{project.path}/acceptance/accept",
             "/accept",
             signed_by="管养单位经办人",
             signed_on=today,
             in_use_on=today,
         )
-        pay(stage, one, f"milestone:{remaining(one)[-1]}", _last_payment(one))
+        pay(stage, project, f"milestone:{remaining(project)[-1]}", _last_payment(project))
 
 
 def _finishing(cast: Cast) -> Cast:
     """Return the projects that are completed rather than terminated."""
-    return [one for one in cast if not one.life.has("given_up", "nobody_quotes")]
+    return [project for project in cast if not project.life.has("given_up", "nobody_quotes")]
 
 
-def _last_payment(one: Played) -> str:
+def _last_payment(project: Played) -> str:
     """Return a project's last payment in yuan, allowing for replacement, variations and penalties."""
-    if one.life.has("replaced"):
+    if project.life.has("replaced"):
         return str(NEXT_CONTRACT)
-    varied = one.life.yuan("vary") if one.life.has("vary") else 0
-    return LAST_PAID.get(one.life.title, str(one.life.parts[-1] + varied))
+    varied = project.life.yuan("vary") if project.life.has("vary") else 0
+    return LAST_PAID.get(project.life.title, str(project.life.parts[-1] + varied))
 
 
-def _look(stage: Stage, one: Played, faults: int) -> None:
+def _look(stage: Stage, project: Played, faults: int) -> None:
     """Inspect all acceptance items, failing and rectifying `faults` of them, the first twice."""
-    supervisor, path = stage.by(one.supervisors[0]), f"{one.path}/acceptance"
+    supervisor, path = stage.by(project.supervisors[0]), f"{project.path}/acceptance"
     listed = supervisor.get(f"{path}/cosign")
     items = sorted(listed.form("/cosign").choices, key=lambda name: int(name.removeprefix("item")))
     wrong = items[:faults]
     supervisor.send(listed, "/cosign", **{name: "failed" if name in wrong else "passed" for name in items})
     for name in wrong:
-        _fail(stage, one, f"{path}/items/{name.removeprefix('item')}", "/fail")
+        _fail(stage, project, f"{path}/items/{name.removeprefix('item')}", "/fail")
     for again, name in enumerate(wrong):
         item = f"{path}/items/{name.removeprefix('item')}"
-        _mend(stage, one, item)
+        _mend(stage, project, item)
         if not again:
-            _fail(stage, one, item, "/again", passed="no")
-            _mend(stage, one, item)
+            _fail(stage, project, item, "/again", passed="no")
+            _mend(stage, project, item)
         supervisor.submit(f"{item}/again", "/again", passed="yes")
 
 
-def _fail(stage: Stage, one: Played, item: str, how: str, **more: str) -> None:
+def _fail(stage: Stage, project: Played, item: str, how: str, **more: str) -> None:
     """Fail an acceptance item with a photo, through the form ending in `how`."""
-    photo = {"photo": ("fault.jpg", picture(one.code, 3), "image/jpeg")}
-    stage.by(one.supervisors[0]).submit(
+    photo = {"photo": ("fault.jpg", picture(project.code, 3), "image/jpeg")}
+    stage.by(project.supervisors[0]).submit(
         f"{item}{how}", how, files=photo, text="盖板翘边，会绊倒人。", alt="翘起的盖板", **more
     )
 
 
-def _mend(stage: Stage, one: Played, item: str) -> None:
+def _mend(stage: Stage, project: Played, item: str) -> None:
     """Report an acceptance item as rectified, with a photo."""
-    photo = {"photo": ("mended.jpg", picture(one.code, 7), "image/jpeg")}
-    stage.by(one.contractor).submit(
+    photo = {"photo": ("mended.jpg", picture(project.code, 7), "image/jpeg")}
+    stage.by(project.contractor).submit(
         f"{item}/mend", "/mend", files=photo, text="已压平固定。", alt="压平的盖板"
     )
 
@@ -99,62 +101,66 @@ def _mend(stage: Stage, one: Played, item: str) -> None:
 def settle(stage: Stage, cast: Cast) -> None:
     """Settle the final accounts, including one with a silent contractor and one disputed (X9)."""
     going = _finishing(cast)
-    stage.until(lambda: all(_state(stage, one) == "settling" for one in going), 20, "accounts are drafted")
-    for one in going:
-        if one.life.has("disputed"):
-            _dispute(stage, one)
-        elif not one.life.has("silent_firm"):
-            stage.by(one.contractor).submit(f"{one.path}/account/agree", "/agree")
-    for one in going:
-        if not one.life.has("silent_firm"):
-            stage.by("finance").submit(f"{one.path}/settle", text="按合同和核实的工作决算。")
+    stage.until(
+        lambda: all(_state(stage, project) == "settling" for project in going), 20, "accounts are drafted"
+    )
+    for project in going:
+        if project.life.has("disputed"):
+            _dispute(stage, project)
+        elif not project.life.has("silent_firm"):
+            stage.by(project.contractor).submit(f"{project.path}/account/agree", "/agree")
+    for project in going:
+        if not project.life.has("silent_firm"):
+            stage.by("finance").submit(f"{project.path}/settle", text="按合同和核实的工作决算。")
     stage.pass_days(16)  # wait out the contractor's time to respond
-    for one in among(going, "silent_firm"):
-        stage.by("finance").submit(f"{one.path}/settle", text="承接单位逾期没有回复，照草案决算。")
+    for project in among(going, "silent_firm"):
+        stage.by("finance").submit(f"{project.path}/settle", text="承接单位逾期没有回复，照草案决算。")
 
 
-def _state(stage: Stage, one: Played) -> str:
+def _state(stage: Stage, project: Played) -> str:
     """Return the project's current state."""
     with stage.app.app_context():
-        return projects.project(one.code).state
+        return projects.project(project.code).state
 
 
-def _dispute(stage: Stage, one: Played) -> None:
+def _dispute(stage: Stage, project: Played) -> None:
     """Dispute a ¥135 delay penalty, have the district reduce it to ¥100 and pay the difference."""
-    path, firm = f"{one.path}/account", stage.by(one.contractor)
-    firm.submit(f"{path}/dispute", "/dispute", delay="有三天是等住户腾地方。")
+    path, contractor = f"{project.path}/account", stage.by(project.contractor)
+    contractor.submit(f"{path}/dispute", "/dispute", delay="有三天是等住户腾地方。")
     stage.by("officer").submit(f"{path}/answer", "/answer", delay="合同写明由承接单位协调。")
-    firm.submit(f"{path}/insist", "/insist", text="住户可以作证。")
+    contractor.submit(f"{path}/insist", "/insist", text="住户可以作证。")
     stage.by("district").submit(
         f"{path}/decide", "/decide", how="decision", text="两天半属实，相应减少违约金。", penalty="100"
     )
-    pay(stage, one, f"milestone:{remaining(one)[-1]}", "35")
+    pay(stage, project, f"milestone:{remaining(project)[-1]}", "35")
 
 
 def judge(stage: Stage, cast: Cast) -> None:
     """Evaluate the projects, including one unsolved and one with too few responses, and end the cycle (X10)."""
     going = _finishing(cast)
     evaluating.draw(stage, going)  # type: ignore[arg-type]  # it asks for their codes
-    stage.until(lambda: all(_state(stage, one) == "evaluating" for one in going), 60, "residents are asked")
-    for one in going:
-        few = 3 if one.life.has("few_answers") else ANSWERS
-        path, worker = f"{one.path}/evaluation/enter", stage.by("worker1")
+    stage.until(
+        lambda: all(_state(stage, project) == "evaluating" for project in going), 60, "residents are asked"
+    )
+    for project in going:
+        few = 3 if project.life.has("few_answers") else ANSWERS
+        path, worker = f"{project.path}/evaluation/enter", stage.by("worker1")
         page = worker.get(path)
-        for n, slip in enumerate(_slips(stage, one)[:few]):
-            solved = "no" if one.life.has("not_solved") and n < 5 else "yes"
+        for n, slip in enumerate(_slips(stage, project)[:few]):
+            solved = "no" if project.life.has("not_solved") and n < 5 else "yes"
             page = worker.send(page, "/enter", who=slip, solved=solved, satisfaction="4")
-    for one in among(cast, "defect"):
-        neighbours.mend(stage, one.code, one.contractor)
+    for project in among(cast, "defect"):
+        neighbours.mend(stage, project.code, project.contractor)
     stage.until(lambda: _is_ended(stage), 60, "the year ends")
     batches.close_year(stage, f"/c/{COMMUNITY}/2026")
 
 
-def _slips(stage: Stage, one: Played) -> Sequence[str]:
+def _slips(stage: Stage, project: Played) -> Sequence[str]:
     """Return the questionnaire numbers of drawn residents who have not evaluated the project."""
     with stage.app.app_context():
-        made = evaluations.newest(projects.project(one.code).id)
-        assert made is not None
-        return [line.asked.slip for line in evaluations.silent(made.id)]
+        evaluation = evaluations.newest(projects.project(project.code).id)
+        assert evaluation is not None
+        return [line.asked.slip for line in evaluations.silent(evaluation.id)]
 
 
 def _is_ended(stage: Stage) -> bool:
@@ -167,19 +173,19 @@ def a_year_later(stage: Stage, cast: Cast) -> None:
     """Advance past the warranties and pay each retention to the contractor that earned it (X11)."""
     waiting = among(cast, "retention_back")
     with stage.app.app_context():
-        until = max(projects.project(one.code).retention_until for one in waiting)  # type: ignore[type-var]
+        until = max(projects.project(project.code).retention_until for project in waiting)  # type: ignore[type-var]
     assert until is not None
     stage.go(datetime.combine(until, time(10), ZONE), timedelta(days=20))
-    for one in waiting:
-        if one.life.has("replaced"):
-            page = stage.by(one.contractor).tries(
-                f"{one.path}/payments/new", what="retention", amount="954", number="ALL"
+    for project in waiting:
+        if project.life.has("replaced"):
+            page = stage.by(project.contractor).tries(
+                f"{project.path}/payments/new", what="retention", amount="954", number="ALL"
             )
             assert "质保金账上只有¥570.00" in page.text, page.text  # ¥384 of it are the first firm's
-            pay(stage, one, "retention", "384", by=f"contractor{usual_firm(one.life)}")
-            pay(stage, one, "retention", "570")
+            pay(stage, project, "retention", "384", by=f"contractor{usual_firm(project.life)}")
+            pay(stage, project, "retention", "570")
         else:
-            pay(stage, one, "retention", str(one.life.money.kept))
+            pay(stage, project, "retention", str(project.life.money.kept))
 
 
 SCENES = (accept, settle, judge, a_year_later)

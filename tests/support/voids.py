@@ -37,15 +37,15 @@ def adopted(story: Story, ballots: list[list[str]]) -> Notice:
 
 def object_to(story: Story, notice: Notice, code: str = "", who: str = "resident02") -> Objection:
     """File and return an objection against the proposal `code`, or against the procedure if it is empty."""
-    said = objections.Said(proposals.by_code(code).ref if code else None, "不合规定")
+    content = objections.Said(proposals.by_code(code).ref if code else None, "不合规定")
     with begin_write() as now:
-        return objections.file_objection(story.actor(who), notice, said, now)
+        return objections.file_objection(story.actor(who), notice, content, now)
 
 
-def _handler(story: Story, made: Objection) -> Actor:
+def _handler(story: Story, objection: Objection) -> Actor:
     """Return the actor assigned to handle an objection."""
     officers = map(story.actor, ("officer", "officer2", "district"))
-    return next(one for one in officers if one.id == made.handler_id)
+    return next(officer for officer in officers if officer.id == objection.handler_id)
 
 
 def take_up_last(story: Story, made: Objection) -> None:

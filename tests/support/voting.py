@@ -160,14 +160,14 @@ class Story:
     @kept
     def advance(self, proposals: Mapping[str, int], conditions: Sequence[str] = CONDITIONS) -> list[Proposal]:
         """Create proposals from title to yuan, advance them with `conditions` met, post D2 and return them."""
-        made = [self.propose(title, yuan) for title, yuan in proposals.items()]
-        self.deliberate(made)
+        created = [self.propose(title, yuan) for title, yuan in proposals.items()]
+        self.deliberate(created)
         with begin_write() as now:
-            for proposal in made:
+            for proposal in created:
                 journal.apply_transition(proposal, MACHINE, "advance", by=CLOCK_ACTOR, at=now)
-            self.meet(made, conditions, now)
-        self.disclose("D2", made)
-        return made
+            self.meet(created, conditions, now)
+        self.disclose("D2", created)
+        return created
 
     @kept
     def disclose(self, kind: str, proposals: Sequence[Proposal]) -> Notice:

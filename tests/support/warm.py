@@ -114,12 +114,12 @@ class Slot:
                 self.end_idle()
                 self.tables = b""
             if self.idle:
-                made = self.idle.pop()
+                connection = self.idle.pop()
             else:
-                made = sqlite3.connect(self.file, factory=Warm, **named | {"cached_statements": 4000})
-                made.slot = self
-            self.busy.add(made)
-            return made
+                connection = sqlite3.connect(self.file, factory=Warm, **named | {"cached_statements": 4000})
+                connection.slot = self
+            self.busy.add(connection)
+            return connection
 
     def take_back(self, connection: Warm) -> None:
         """Pool a released connection if it is reusable; otherwise close it and all pooled ones."""
@@ -178,7 +178,7 @@ class Slot:
             found = [Path(f"{self.file}{ending}").stat() for ending in ("", "-wal")]
         except FileNotFoundError:
             return None
-        return [(one.st_ino, one.st_mode, one.st_size, one.st_mtime_ns) for one in found]
+        return [(stat.st_ino, stat.st_mode, stat.st_size, stat.st_mtime_ns) for stat in found]
 
 
 def of(database: str) -> Slot | None:

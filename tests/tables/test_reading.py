@@ -35,8 +35,8 @@ def cells(found) -> list[tuple[str, ...]]:
     return [tuple(row.cells[key] for key in ("name", "number", "phone", "household")) for row in found.rows]
 
 
-def of(text: str | bytes, table: Table = PEOPLE, **told):
-    return read(read_workbook(text if isinstance(text, bytes) else text.encode()), table, told)
+def of(text: str | bytes, table: Table = PEOPLE, **mapping):
+    return read(read_workbook(text if isinstance(text, bytes) else text.encode()), table, mapping)
 
 
 def xlsx(*rows, merge: str = "", title: str = "名册", more=()) -> bytes:

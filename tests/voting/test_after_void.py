@@ -88,7 +88,7 @@ def test_a_silent_district_sees_what_it_holds_and_holds_it_no_longer_than_thirty
     story.to(story.round.state_since + timedelta(days=28))
     assert proposals.by_code(c).state == "on_ballot"
     story.pass_days(1)
-    assert [proposals.by_code(one).state for one in (b, c)] == ["reconsidering", "not_funded"]
+    assert [proposals.by_code(code).state for code in (b, c)] == ["reconsidering", "not_funded"]
     assert funds.balance(story.cycle.id, "reserved") == Money.yuan(35_000)
     assert "在等区里复议" not in sees("district", "/desk")
     refuse(story, b, "district")
@@ -135,7 +135,9 @@ def test_a_proposals_life_tells_of_no_vote_that_was_not_held(story: Story, sees)
 
 def test_what_its_group_keeps_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
     story.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
-    a, b, c = (one.code for one in story.advance({"花园凉亭": 85_000, "花园座椅": 3_000, "健身角": 15_000}))
+    a, b, c = (
+        proposal.code for proposal in story.advance({"花园凉亭": 85_000, "花园座椅": 3_000, "健身角": 15_000})
+    )
     with begin_write() as now:
         groups.make(story.actor("moderator"), story.cycle, "同一个花园", [a, b], now)
     story.freeze()

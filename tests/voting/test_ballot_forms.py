@@ -107,8 +107,8 @@ VOTES: dict[str, tuple[dict[str, object], Callable[[str, str, str], dict[str, ob
 def test_from_the_pack_to_the_result(
     story: Story, client: Client, sign_in: Callable[[str], None], form: str
 ) -> None:
-    pack, posted, scores = VOTES[form]
-    story.open_cycle(ballot_form=form, rule="greedy", **pack)
+    ruleset, posted, scores = VOTES[form]
+    story.open_cycle(ballot_form=form, rule="greedy", **ruleset)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
     story.freeze()
     story.to(story.round.opens_at)

@@ -43,8 +43,8 @@ def drawn(story: Story, size: int) -> MarkSample:
     """A sample whose lot was drawn."""
     with begin_write() as now:
         sample = sample_actions.draw(story.actor("auditor"), story.round, size, now)
-    lot = db.session.get_one(Lot, sample.lot_id)
-    story.to(lot.number_due_at)
+    draw = db.session.get_one(Lot, sample.lot_id)
+    story.to(draw.number_due_at)
     for login in ("moderator", "affairs"):
         with begin_write() as now:
             lots.enter_number(story.actor(login), db.session.get_one(Lot, sample.lot_id), "4711", now)
@@ -72,15 +72,17 @@ def test_the_population_is_every_mark_that_the_root_of_closing_names(closed: Sto
     order = facts("lot.drawn")["order"]
     marks = sample_queries.fingerprints(closed.round.id)
     assert [row.entry_id for row in asked] == [marks[code] for code in order[:5]]
-    told = db.session.scalars(select(Letter).where(Letter.url.endswith("/asked"))).all()
-    assert [one.weight for one in told] == [DEADLINE] * 5
+    sent = db.session.scalars(select(Letter).where(Letter.url.endswith("/asked"))).all()
+    assert [notification.weight for notification in sent] == [DEADLINE] * 5
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
 def test_a_sample_may_be_of_all_who_voted_in_the_largest_community(voting: Story) -> None:
     """No database takes so many values in one statement."""
-    first, last = sorted((papers.entry_of(voting, f"resident0{n}") for n in (1, 2)), key=lambda one: one.id)
+    first, last = sorted(
+        (papers.entry_of(voting, f"resident0{n}") for n in (1, 2)), key=lambda entry: entry.id
+    )
     chosen = [last.id, *range(10**6, 10**6 + 90_000), first.id]
     assert households.people_of(voting.round.id, chosen) == [first.person_id, last.person_id]
 
@@ -113,8 +115,8 @@ def test_who_was_drawn_answers_once_and_only_figures_are_published(closed: Story
             auditor, closed.round, sample.number, left[0], "yes", now
         )  # found at home later
         sample_actions.report(auditor, closed.round, sample.number, now)
-    said = facts("round.marks_sampled")
-    figures = {name: said[name] for name in ("population", "asked", "confirmed", "denied", "unreached")}
+    disclosed = facts("round.marks_sampled")
+    figures = {name: disclosed[name] for name in ("population", "asked", "confirmed", "denied", "unreached")}
     assert figures == {"population": 20, "asked": 4, "confirmed": 2, "denied": 1, "unreached": 1}
     finding = db.session.execute(text("SELECT about_code, severity, raised_as FROM finding")).one()
     assert tuple(finding) == (closed.round.code, "serious", "auditor")
@@ -146,7 +148,7 @@ def test_the_database_keeps_a_sample_as_drawn(closed: Story) -> None:
     insert = "INSERT INTO mark_asked (sample_id, rank, entry_id) SELECT sample_id, 3, {entry} FROM mark_asked WHERE rank = 1"
     other = "(SELECT member_id FROM lot_place WHERE rank = 5)"
     third = "(SELECT member_id FROM lot_place WHERE rank = 3)"
-    for guard, statement in (
+    for trigger, statement in (
         ("mark_asked_fixed", "UPDATE mark_asked SET answer = 'no' WHERE rank = 1"),
         ("mark_asked_fixed", f"UPDATE mark_asked SET entry_id = {other} WHERE rank = 2"),
         ("mark_asked_drawn", insert.format(entry=other)),
@@ -154,7 +156,7 @@ def test_the_database_keeps_a_sample_as_drawn(closed: Story) -> None:
         ("mark_sample_fixed", "UPDATE mark_sample SET size = 1"),
         ("mark_asked_no_delete", "DELETE FROM mark_asked"),
     ):
-        with pytest.raises(DBAPIError, match=guard), db.engine.begin() as plain:
+        with pytest.raises(DBAPIError, match=trigger), db.engine.begin() as plain:
             plain.execute(text(statement))
 
 
@@ -196,15 +198,17 @@ def test_doctor_sees_marks_that_were_left_out_of_the_draw(closed: Story) -> None
         plain.execute(text("DELETE FROM lot_place WHERE rank = 2"))
     db.session.rollback()
     db.session.expire_all()
-    said = [finding.what for finding in keeper_checks.samples()]
-    assert any("not drawn over the round's marks" in what for what in said)
-    assert any("others are asked" in what for what in said)
+    messages = [finding.what for finding in keeper_checks.samples()]
+    assert any("not drawn over the round's marks" in what for what in messages)
+    assert any("others are asked" in what for what in messages)
 
 
 def test_one_answer_serves_every_sample_that_waits_for_it(closed: Story, client: Any, sign_in: Any) -> None:
     samples = [drawn(closed, 20) for _ in range(3)]
     entry = closed.actor("resident01").roll_entry(closed.founded.community)
-    rows = [next(row for row in sample_queries.asked(one.id) if row.entry_id == entry) for one in samples]
+    rows = [
+        next(row for row in sample_queries.asked(sample.id) if row.entry_id == entry) for sample in samples
+    ]
     with begin_write() as now:
         sample_actions.record(closed.actor("auditor"), closed.round, 3, rows[2].rank, "yes", now)
     sign_in("resident01")

@@ -88,25 +88,25 @@ def test_who_is_answered_does_not_wait_for_those_who_came_later(voting: Story) -
     """Each would keep a thread from the voters at the door."""
     begun, back = threading.Event(), [threading.Event() for _ in range(4)]
 
-    def do(all_sent, now):
+    def process_batch(all_sent, now):
         if all_sent == ["later"]:
-            return [all(one.wait(PATIENCE) for one in back)]
+            return [all(returned.wait(PATIENCE) for returned in back)]
         begun.set()
-        while not waiting(do).wishes:
+        while not waiting(process_batch).wishes:
             os.sched_yield()
         return all_sent
 
     def hold() -> None:
-        with waiting(do).turn:
+        with waiting(process_batch).turn:
             held.set()
-            while len(waiting(do).wishes) < len(back):
+            while len(waiting(process_batch).wishes) < len(back):
                 os.sched_yield()
         assert begun.wait(PATIENCE)
-        return together("later", do)[0]
+        return together("later", process_batch)[0]
 
     def ask(n: int) -> Any:
         assert held.wait(PATIENCE)
-        answer = together(n, do)[0]
+        answer = together(n, process_batch)[0]
         back[n].set()
         return answer
 

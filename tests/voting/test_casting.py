@@ -137,11 +137,11 @@ def test_nothing_is_cast_after_closing_even_by_hand(voting: Story) -> None:
 
 def test_casting_takes_few_statements(voting: Story) -> None:
     by, round_, codes = voting.actor("resident01"), voting.round, voting.codes
-    said: list[str] = []
-    event.listen(db.engine, "before_cursor_execute", lambda *a: said.append(a[2]))
+    statements: list[str] = []
+    event.listen(db.engine, "before_cursor_execute", lambda *a: statements.append(a[2]))
     with begin_write(shared=True) as now:
         actions.cast(by, round_, Ballot(tuple(codes[:1])), "", now)
-    assert len(said) <= 8, said
+    assert len(statements) <= 8, statements
 
 
 @pytest.mark.each_database

@@ -117,11 +117,11 @@ def cases(draw: st.DrawFn, rules: tuple[str, ...], most_missing: int = 2) -> Cas
     exclusive = {"组": frozenset(codes[:2])} if draw(st.booleans()) else {}
     overshoot = Fraction(draw(st.integers(0, 3)), 10) if draw(st.booleans()) else Fraction(0)
     order = draw(st.permutations(range(len(codes))))
-    lot = dict(zip(codes, order, strict=True)) if draw(st.booleans()) else {}
+    draw_ranks = dict(zip(codes, order, strict=True)) if draw(st.booleans()) else {}
     case = Case(
         data,
         Rule(draw(st.sampled_from(rules)), None, exclusive, overshoot),
-        Ties("lot", lot),
+        Ties("lot", draw_ranks),
         Allowed(most, points, form == "budgeted"),
         draw(st.integers(0, most_missing)),
         draw(st.integers(0, 2)),

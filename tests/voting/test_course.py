@@ -92,8 +92,10 @@ def test_a_condition_unmet_waits_then_is_deferred(story: Story) -> None:
     story.freeze()
     assert states() == {"齐备": "on_ballot", "缺同意": "deferred"}
     late = db.session.scalars(select(Proposal).where(Proposal.title == "缺同意")).one()
-    told = db.session.scalars(select(Letter).where(Letter.url == f"/proposals/{late.code}")).all()
-    assert [one.person_id for one in told if one.msgid == notifications.DEFERRED] == [late.author_id]
+    sent = db.session.scalars(select(Letter).where(Letter.url == f"/proposals/{late.code}")).all()
+    assert [
+        notification.person_id for notification in sent if notification.msgid == notifications.DEFERRED
+    ] == [late.author_id]
     waited = story.clock.now() - story.round.state_since
     assert waited < timedelta(days=1)
 
@@ -199,20 +201,20 @@ def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
     story.advance({"一": 300_000, "二": 300_000})
     story.freeze()
     story.to(story.round.opens_at)
-    one, two = story.codes
-    story.cast_many([[one]] * 10 + [[two]] * 10)
+    code_a, code_b = story.codes
+    story.cast_many([[code_a]] * 10 + [[code_b]] * 10)
     round_ = story.close()
     assert round_.state == "reconciled"
-    lot = queries.tie_lot(round_.id)
-    assert lot is not None
-    assert lot.number_source == round_.number_source
+    draw = queries.tie_lot(round_.id)
+    assert draw is not None
+    assert draw.number_source == round_.number_source
     assert not queries.result(round_.id)[0].tally
     assert "第 3 个，共 5 个" not in counting(round_)
     with progress.of(round_.code) as tell:
         tell(2, 5)
         assert "第 3 个，共 5 个" in counting(round_)
     assert progress.read(round_.code) is None
-    story.to(lot.number_due_at)
+    story.to(draw.number_due_at)
     for login in ("moderator", "affairs"):
         by = story.actor(login)
         with begin_write() as now:
@@ -220,9 +222,9 @@ def test_a_tie_only_a_lot_can_decide(story: Story) -> None:
     story.to(story.clock.now())
     round_ = story.round
     assert round_.state == "counted"
-    lot = queries.tie_lot(round_.id)
-    places = {place.code: place.member_id for place in notices.lot_places(lot.id)}
-    drawn = draws.draw(places, lot.log_root, "042").order
+    draw = queries.tie_lot(round_.id)
+    places = {place.code: place.member_id for place in notices.lot_places(draw.id)}
+    drawn = draws.draw(places, draw.log_root, "042").order
     first = next(line for line in queries.projects(round_.id) if line.id == places[drawn[0]])
     funded = [li.project.code for li in queries.result(round_.id) if li.allocation and li.allocation.funded]
     assert funded == [first.code]
@@ -246,8 +248,8 @@ def test_the_lot_of_a_tie_leaves_the_desks_when_the_round_is_void(story: Story) 
     story.advance({"一": 300_000, "二": 300_000})
     story.freeze()
     story.to(story.round.opens_at)
-    one, two = story.codes
-    story.cast_many([[one]] * 10 + [[two]] * 10)
+    first, second = story.codes
+    story.cast_many([[first]] * 10 + [[second]] * 10)
     story.close()
     assert desk_lines(story.actor("worker1"), story.clock.now(), "公开抽签")
     ask_void(story)
@@ -447,8 +449,8 @@ def test_a_vote_that_an_outage_took_whole_is_held_whole(frozen: Story) -> None:
     frozen.to(back)
     assert (frozen.round.closes_at - back, frozen.round.extended_from) == (closes - opens, None)
     frozen.to(back + timedelta(hours=10))
-    told = select(Letter.msgid).where(Letter.person_id == frozen.actor("resident20").id)
-    assert telling.LONGER in db.session.scalars(told).all()
+    messages = select(Letter.msgid).where(Letter.person_id == frozen.actor("resident20").id)
+    assert telling.LONGER in db.session.scalars(messages).all()
 
 
 def test_a_back_up_reopens_no_vote_whose_key_is_gone(voting: Story) -> None:
@@ -462,9 +464,11 @@ def test_a_back_up_reopens_no_vote_whose_key_is_gone(voting: Story) -> None:
 
 
 def test_a_vote_is_said_to_open_on_its_first_day(frozen: Story) -> None:
-    [entry] = [one for one in notices.entries_of(frozen.round.ref) if one.kind == "round.frozen"]
-    said = format_message(entry.sentence, json.loads(entry.sentence_facts), "zh")
-    assert f"从{moment(frozen.round.opens_at, lang='zh')}投到" in said
+    [entry] = [
+        log_entry for log_entry in notices.entries_of(frozen.round.ref) if log_entry.kind == "round.frozen"
+    ]
+    sentence = format_message(entry.sentence, json.loads(entry.sentence_facts), "zh")
+    assert f"从{moment(frozen.round.opens_at, lang='zh')}投到" in sentence
 
 
 def test_every_step_is_disclosed_in_order(voting: Story) -> None:

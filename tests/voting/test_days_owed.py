@@ -38,7 +38,9 @@ def test_no_channel_takes_a_ballot_or_calls_the_vote_closed(
     sign_in("resident02")
     web = client.post(f"/rounds/{voting.round.code}/ballot", data={"choices": [choice]})
     by_letter = client.post("/vote", data={"code": letter})
-    answers = [(one.status_code, one.text) for one in (web, by_letter)] + [cast(tablet, shift, choice)]
+    answers = [(response.status_code, response.text) for response in (web, by_letter)] + [
+        cast(tablet, shift, choice)
+    ]
     assert [(status, OWED in page, "已经截止" in page) for status, page in answers] == [
         (409, True, False)
     ] * 3
@@ -79,8 +81,8 @@ def test_nor_does_the_cycles_station_the_list_of_booths_or_the_printing_of_lette
         answer = client.get(f"/rounds/{voting.round.code}{page}")
         assert answer.status_code == 200
         assert last_minute(voting.round.closes_at) not in answer.text, page
-    said = client.post(f"{letters}/one", data={"entry": public_code(voting, "resident03")}).text
-    assert (OWED in said, "已经截止" in said) == (True, False)
+    refusal_page = client.post(f"{letters}/one", data={"entry": public_code(voting, "resident03")}).text
+    assert (OWED in refusal_page, "已经截止" in refusal_page) == (True, False)
 
 
 def test_a_results_notice_reads_as_over_unless_days_are_owed_and_at_no_cost(voting: Story) -> None:

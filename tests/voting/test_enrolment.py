@@ -61,9 +61,13 @@ def noted(story: Story, unit: str) -> Roll:
         event.remove(Session, "before_commit", lost)
     db.session.rollback()
     query = select(RollEntry.id, RollEntry.household).where(here, RollEntry.removed_at.is_(None))
-    lives, first = dict(db.session.execute(query.order_by(RollEntry.id)).all()), {}
-    shares = {one: first.setdefault(home, one) for one, home in lives.items() if home and unit == "household"}
-    return {one for one in lives if shares.get(one, one) == one}, shares
+    homes, first = dict(db.session.execute(query.order_by(RollEntry.id)).all()), {}
+    shares = {
+        entry_id: first.setdefault(home, entry_id)
+        for entry_id, home in homes.items()
+        if home and unit == "household"
+    }
+    return {entry_id for entry_id in homes if shares.get(entry_id, entry_id) == entry_id}, shares
 
 
 def written() -> Roll:
@@ -110,7 +114,7 @@ def test_the_roll_is_read_before_the_act_and_again_after_any_other(story: Story,
     finally:
         event.remove(Session, "before_commit", not_yet)
     db.session.rollback()
-    job = next(one for one in jobs.JOBS if one.name == "round.freeze")
+    job = next(candidate for candidate in jobs.JOBS if candidate.name == "round.freeze")
     (due,) = job.due(story.clock.now())
     ahead, place = job.ahead(due), story.founded.place()
     entries = [*db.session.scalars(select(RollEntry).where(RollEntry.place_id == place.id))]
@@ -119,16 +123,16 @@ def test_the_roll_is_read_before_the_act_and_again_after_any_other(story: Story,
             remove_from_roll(story.actor("worker1"), place, entries.pop(), "迁出", now)
     with begin_write() as now, counted() as asked:
         job.run(due, now, ahead)
-    assert sum("WHERE roll_entry.place_id =" in one for one in asked) == leaves
+    assert sum("WHERE roll_entry.place_id =" in statement for statement in asked) == leaves
     tick(story.app)
-    assert written() == ({one.id for one in entries}, {})
+    assert written() == ({entry.id for entry in entries}, {})
     assert story.round.roll_size == len(entries)
 
 
 def test_the_clock_freezes_what_it_read_before_the_act(story: Story) -> None:
     with counted() as asked:
         noted(story, "household")
-    (read,) = [at for at, one in enumerate(asked) if "PARTITION BY roll_entry.household" in one]
+    (read,) = [at for at, statement in enumerate(asked) if "PARTITION BY roll_entry.household" in statement]
     assert "FROM due_work" in asked[read + 1] or "advisory" in asked[read + 1], "the act begins"
 
 
@@ -148,11 +152,11 @@ def test_nobody_is_told_of_half_a_roll(story: Story, client: Client, sign_in: Ca
 @pytest.mark.database_specific
 def test_a_round_takes_no_step_before_its_roll_is_whole(story: Story, step: str) -> None:
     roll = noted(story, "household")
-    for guard, statement in (
+    for trigger, statement in (
         ("round_enrolled", f"UPDATE round SET state = '{step}'"),
         ("round_enrolment_fixed", "UPDATE round_enrolment SET entries = '1'"),
     ):
-        with pytest.raises(DBAPIError, match=guard), begin_write():
+        with pytest.raises(DBAPIError, match=trigger), begin_write():
             db.session.execute(text(statement))
     story.clock.move_to(story.round.opens_at)
     with begin_write() as now:
@@ -184,10 +188,11 @@ def test_what_is_written_in_bulk_fails_as_any_statement_does(story: Story) -> No
 
 def test_the_lines_of_a_ballot_are_written_together(story: Story) -> None:
     story.open_cycle()
-    made = story.advance({"长者饭堂": 40_000, "夜间照明": 30_000})
+    advanced = story.advance({"长者饭堂": 40_000, "夜间照明": 30_000})
     with counted() as asked:
         round_ = story.freeze()
-    assert sum(one.startswith("INSERT INTO round_project") for one in asked) <= 1
-    assert [(one.place, one.code, one.title, one.cost) for one in queries.projects(round_.id)] == [
-        (at, one.code, one.title, one.estimate) for at, one in enumerate(made, start=1)
+    assert sum(statement.startswith("INSERT INTO round_project") for statement in asked) <= 1
+    assert [(line.place, line.code, line.title, line.cost) for line in queries.projects(round_.id)] == [
+        (at, proposal.code, proposal.title, proposal.estimate)
+        for at, proposal in enumerate(advanced, start=1)
     ]

@@ -139,10 +139,10 @@ def test_the_moderators_page(four: Story, client: Client, sign_in: Callable[[str
         assert client.post(GROUPS, data={"proposals": [a, b], "reason": "x"}).status_code == 403
     sign_in("moderator")
     assert "哪些提案互斥" in client.get(GROUPS).get_data(as_text=True)
-    one = client.post(GROUPS, data={"proposals": [a], "reason": "同一个花园"})
-    assert one.status_code == 422
-    assert "至少要有两个提案" in one.get_data(as_text=True)
-    assert "checked" in one.get_data(as_text=True)
+    too_few = client.post(GROUPS, data={"proposals": [a], "reason": "同一个花园"})
+    assert too_few.status_code == 422
+    assert "至少要有两个提案" in too_few.get_data(as_text=True)
+    assert "checked" in too_few.get_data(as_text=True)
     assert client.post(GROUPS, data={"proposals": [a, b], "reason": "同一个花园"}).status_code == 303
     again = client.post(GROUPS, data={"proposals": [a, b], "reason": "第二个标签页"})
     assert again.status_code == 409
@@ -165,7 +165,7 @@ def test_the_council_funds_one_of_a_group_too(story: Story) -> None:
     assert found == [True, False]
     result = story.app.test_client().get(f"/rounds/{story.round.code}/result").text
     assert "它和“花园加座椅”只能办一件" in result
-    for code, said in zip(story.codes, ("议事会表决入选", "议事会表决没有入选"), strict=True):
+    for code, expected in zip(story.codes, ("议事会表决入选", "议事会表决没有入选"), strict=True):
         page = story.app.test_client().get(f"/proposals/{code}").text
-        assert said in page
-        assert not any(words in page for words in ("居民投票入选", "居民投票未入选", "居民投票没有入选"))
+        assert expected in page
+        assert not any(phrase in page for phrase in ("居民投票入选", "居民投票未入选", "居民投票没有入选"))

@@ -26,8 +26,8 @@ def object_to(story, proposal, kind, who="resident20"):
     """Somebody objects to a proposal's notice; the objection's code."""
     notice = notices.newest(proposal.id, kind)[0]
     with begin_write() as now:
-        said = Said(proposal.ref, "没有征求三号楼的意见。")
-        return file_objection(story.actor(who), notice, said, now).code
+        content = Said(proposal.ref, "没有征求三号楼的意见。")
+        return file_objection(story.actor(who), notice, content, now).code
 
 
 def lede(client, address, lang="zh"):
@@ -69,8 +69,11 @@ def test_each_one_left_off_tells_its_own_reason_within_the_statements_of_any_pag
     held, _free = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     codes = [object_to(story, held, "D2", who) for who in ("resident20", "resident21")]
     story.freeze()
-    for one, why in ((held, f"异议{'、'.join(codes)}还没有办结，所以顺延。"), (lacking, "所以顺延。还缺：")):
-        address = f"/proposals/{one.code}"
+    for proposal, why in (
+        (held, f"异议{'、'.join(codes)}还没有办结，所以顺延。"),
+        (lacking, "所以顺延。还缺："),
+    ):
+        address = f"/proposals/{proposal.code}"
         assert why in client.get(address).text
         with counted() as asked:
             client.get(address)
@@ -82,11 +85,11 @@ def test_the_reason_goes_by_the_newest_d2_since_the_last_vote_as_it_stood_then(s
     def step(name, *those):
         story.to(story.clock.now() + timedelta(minutes=1))
         with begin_write() as now:
-            for one in those:
-                journal.apply_transition(one, MACHINE, name, by=CLOCK_ACTOR, at=now)
+            for proposal in those:
+                journal.apply_transition(proposal, MACHINE, name, by=CLOCK_ACTOR, at=now)
 
     def reasons():
-        return [deferring.why(page_queries.load_proposal_page(one.code)).msgid for one in every]
+        return [deferring.why(page_queries.load_proposal_page(proposal.code)).msgid for proposal in every]
 
     story.open_cycle()
     every = story.advance({"晾衣架": 20_000, "长者饭堂": 60_000, "夜间照明": 45_000}, ("risk",))

@@ -85,13 +85,13 @@ def _by_code(story: Story, proof: Proof, choices: tuple[str, ...]) -> None:
 
 @pytest.mark.each_database
 def test_whoever_lives_there_casts_the_one_ballot(voting: Story) -> None:
-    one, other = voting.codes
+    first, other = voting.codes
     assert voting.round.roll_size == 150
-    voting.cast("resident01", one)
+    voting.cast("resident01", first)
     assert hooks.desk(voting.actor("resident02"), voting.clock.now()) == []
     voting.cast("resident02", other)
     assert turnout(voting) == {"web": 1}
-    by_letter(voting, "resident01", one)
+    by_letter(voting, "resident01", first)
     assert turnout(voting) == {"letter_code": 1}
     at_booth(voting, "resident02", other)
     assert turnout(voting) == {"booth": 1}
@@ -116,7 +116,7 @@ def test_paper_handed_in_by_one_is_the_ballot_of_all(voting: Story) -> None:
         papers.hand_in(voting, "resident03", 2)
     assert refused.value.refusal.code == "paper_is_in_already"
     household = papers.entry_of(voting, "resident03").household
-    assert [one.paper for one in sheet_queries.find_voters(voting.round, household)] == [True, True]
+    assert [voter.paper for voter in sheet_queries.find_voters(voting.round, household)] == [True, True]
 
 
 @pytest.mark.each_database
@@ -154,12 +154,12 @@ def test_the_letter_goes_to_who_stayed(voting: Story, who: int, moves: bool) -> 
             )
         else:
             roll_actions.remove_from_roll(worker, place, both[who], "迁出", now)
-    assert stays in [one[:3] for one in code_queries.to_print(round_id, grid, 200)]
+    assert stays in [recipient[:3] for recipient in code_queries.to_print(round_id, grid, 200)]
     with begin_write() as now:
         run = code_actions.issue(
             worker, voting.round, {home.entry_id: base32.generate_code(LETTER_LENGTH)}, now
         )
-    assert [one[:3] for one in code_queries.of_run(run)] == [stays]
+    assert [recipient[:3] for recipient in code_queries.of_run(run)] == [stays]
 
 
 def test_pages_count_households(client: Client, voting: Story, sign_in: Callable[[str], None]) -> None:
@@ -180,10 +180,10 @@ def test_pages_count_households(client: Client, voting: Story, sign_in: Callable
     assert ("投票户数：12 户" in page, "都是指户" in page) == (True, True)
     assert list(checks.one_ballot()) == []
     voting.adopt()
-    said = db.session.scalars(
+    sentences = db.session.scalars(
         text("SELECT sentence FROM log_entry WHERE kind LIKE 'round.%' OR kind = 'notice.D3'")
     )
-    assert all(")d人" not in one for one in said)
+    assert all(")d人" not in sentence for sentence in sentences)
 
 
 def test_the_ballot_of_a_letter_is_called_the_households(client: Client, voting: Story) -> None:
@@ -218,5 +218,5 @@ def test_a_station_finds_a_household_however_it_is_written(voting: Story) -> Non
             papers.entry_of(voting, login).household = household
     code = code_of(voting, "resident01")
     for typed in ("93栋0502", "93-502", "９３号楼 502室"):
-        assert [one.code for one in code_queries.voters(voting.round.id, household=typed)] == [code]
-        assert [one.entry.code for one in sheet_queries.find_voters(voting.round, typed)] == [code]
+        assert [voter.code for voter in code_queries.voters(voting.round.id, household=typed)] == [code]
+        assert [voter.entry.code for voter in sheet_queries.find_voters(voting.round, typed)] == [code]

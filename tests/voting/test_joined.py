@@ -52,7 +52,10 @@ def test_the_place_on_the_frozen_roll_goes_to_who_is_kept(voting: Story, since: 
         elif since == "double was taken off":
             people.entry_of(double).removed_at = now
     assert "twice" not in joined(voting, "finance", "resident40")
-    assert [casting_queries.voter_of(voting.round.id, one) for one in (kept, double)] == [voter, None]
+    assert [casting_queries.voter_of(voting.round.id, person_id) for person_id in (kept, double)] == [
+        voter,
+        None,
+    ]
     assert (people.entry_of(kept) is None) == (since == "double was taken off")
     (left,) = db.session.scalars(select(RollEntry).filter_by(person_id=double))
     assert left.removed_at is not None  # from when their name is no longer needed
@@ -75,8 +78,8 @@ def voted_by_letter(story: Story, login: str) -> None:
         code_actions.cast_by_code(code_actions.VISITOR, proof, story.round, ballot, "", now)
 
 
-def opened(story: Story, **pack: str) -> Story:
-    story.open_cycle(channels="web paper booth letter_code", **pack)
+def opened(story: Story, **ruleset: str) -> Story:
+    story.open_cycle(channels="web paper booth letter_code", **ruleset)
     story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
     story.to(story.round.opens_at)
@@ -87,7 +90,7 @@ def test_who_was_frozen_twice_keeps_their_own_place_and_no_other(story: Story) -
     voting = opened(story)
     round_, double = voting.round, papers.entry_of(voting, "resident40")
     own, second = papers.entry_of(voting, "resident01").id, double.id
-    waiting = sum(one.waiting for one in code_queries.areas(round_.id))
+    waiting = sum(area.waiting for area in code_queries.areas(round_.id))
     code = letter(voting, second)
     assert "twice" not in joined(voting, "resident01", "resident40")
     assert casting_queries.voter_of(round_.id, voting.actor("resident01").id) == own
@@ -96,8 +99,8 @@ def test_who_was_frozen_twice_keeps_their_own_place_and_no_other(story: Story) -
     with pytest.raises(Refused, match="not_voter"), begin_write() as now:
         casting.hand_in(round_, second, now)
     assert code_queries.voters(round_.id, code=double.code) == []
-    assert [one.voter for one in sheet_queries.find_voters(round_, double.code)] == [False]
-    assert sum(one.waiting for one in code_queries.areas(round_.id)) == waiting
+    assert [match.voter for match in sheet_queries.find_voters(round_, double.code)] == [False]
+    assert sum(area.waiting for area in code_queries.areas(round_.id)) == waiting
     voting.cast("resident01", voting.codes[0])
     assert queries.turnout(round_.id) == {"web": 1}
     assert list(checks.one_ballot()) == []
@@ -107,7 +110,9 @@ def test_the_one_that_has_voted_is_kept_and_a_ballot_once_cast_stays(story: Stor
     voting = opened(story)
     for login in ("resident40", "resident38", "resident37"):
         voted_by_letter(voting, login)
-    kept, double = (db.session.get_one(Person, voting.actor(one).id) for one in ("resident39", "resident40"))
+    kept, double = (
+        db.session.get_one(Person, voting.actor(name).id) for name in ("resident39", "resident40")
+    )
     with pytest.raises(Refused, match="double_has_acted"), begin_write() as now:
         join(CLOCK_ACTOR, kept, double, now)
     assert "twice" not in joined(voting, "resident40", "resident39")
@@ -131,12 +136,12 @@ def test_no_reason_that_a_worker_types_ends_a_vote(voting: Story) -> None:
 
 
 def test_joined_back_the_other_way_round_it_is_one_vote_still(voting: Story) -> None:
-    one, other = (db.session.get_one(Person, voting.actor(who).id) for who in ("resident39", "resident40"))
-    voter = casting_queries.voter_of(voting.round.id, one.id)
-    for kept, double in ((one, other), (other, one)):
+    first, other = (db.session.get_one(Person, voting.actor(who).id) for who in ("resident39", "resident40"))
+    voter = casting_queries.voter_of(voting.round.id, first.id)
+    for kept, double in ((first, other), (other, first)):
         with begin_write() as now:
             join(CLOCK_ACTOR, kept, double, now)
-    assert [casting_queries.voter_of(voting.round.id, who.id) for who in (one, other)] == [None, voter]
+    assert [casting_queries.voter_of(voting.round.id, who.id) for who in (first, other)] == [None, voter]
     assert list(checks.one_ballot()) == []
 
 

@@ -128,9 +128,9 @@ def test_the_round_opens_only_once_three_have_their_share_on_paper_and_the_serve
 def test_opening_late_for_want_of_keepers_moves_closing_by_whole_days(kept: Story, client, sign_in) -> None:
     opens, closes = kept.round.opens_at, kept.round.closes_at
     kept.to(opens - timedelta(hours=20))
-    told = db.session.scalars(select(Letter).where(Letter.url == f"/rounds/{kept.round.code}/key")).all()
+    sent = db.session.scalars(select(Letter).where(Letter.url == f"/rounds/{kept.round.code}/key")).all()
     names = {kept.actor(login).id for login in (*LOGINS.values(), "moderator2")}
-    assert {letter.person_id for letter in told} == names
+    assert {notification.person_id for notification in sent} == names
     kept.to(opens + timedelta(hours=30))
     late = db.session.scalars(select(LogEntry).where(LogEntry.kind == "round.keepers_late")).all()
     assert len(late) == 1
@@ -154,12 +154,12 @@ def test_letters_ballots_and_booths_follow_the_closing_that_late_keepers_put_off
     kept.to(kept.round.opens_at + timedelta(days=days, hours=-12))
     sign_in("worker1")
     assert client.post(f"{here}/paper", data={"sheets": "1"}).status_code == 303
-    for made in (
+    for response in (
         client.post(f"{here}/letters/one", data={"entry": entry_of(kept, "resident01").code}),
         client.post(f"{here}/paper/runs/1/sheets.pdf"),
     ):
-        assert made.mimetype == "application/pdf"
-        [page] = pypdfium2.PdfDocument(made.data)
+        assert response.mimetype == "application/pdf"
+        [page] = pypdfium2.PdfDocument(response.data)
         assert "".join(last_minute(closes).split()) in "".join(page.get_textpage().get_text_range().split())
     with begin_write() as now:
         booth_actions.open_shift(kept.actor("worker1"), kept.round, "南门", now, closes, now)
@@ -330,8 +330,8 @@ def test_the_database_takes_no_share_back_before_the_roots(kept: Story, shares: 
         ("key_split_given_up", "UPDATE key_split SET restored_at = made_at"),
         ("key_share_no_delete", "DELETE FROM key_share"),
     )
-    for guard, statement in statements:
-        with pytest.raises(DBAPIError, match=guard), db.engine.begin() as plain:
+    for trigger, statement in statements:
+        with pytest.raises(DBAPIError, match=trigger), db.engine.begin() as plain:
             plain.execute(text(statement))
 
 
@@ -354,14 +354,14 @@ def test_a_crash_between_the_third_confirmation_and_destroying_is_mended_by_the_
 def test_a_keeper_goes_the_whole_way_on_pages(kept: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
     address = f"/rounds/{kept.round.code}/key"
     assert "三份都要领走并核对好" in client.get(address).get_data(as_text=True)
-    said: dict[str, list[str]] = {}
+    share_words: dict[str, list[str]] = {}
     for seat, login in LOGINS.items():
         sign_in(login)
         page = client.post(f"{address}/{seat}")
         assert page.headers["Cache-Control"] == "no-store"
         body = page.get_data(as_text=True)
-        said[seat] = re.findall(r"<span>([a-z]{3,8})</span>", body)
-        assert len(said[seat]) == keeper_words.LENGTH
+        share_words[seat] = re.findall(r"<span>([a-z]{3,8})</span>", body)
+        assert len(share_words[seat]) == keeper_words.LENGTH
         sheet = client.post(f"{address}/{seat}/sheet")
         assert sheet.mimetype == "application/pdf"
         assert (sheet.headers["Cache-Control"], sheet.headers.get("ETag")) == ("no-store", None)
@@ -371,7 +371,7 @@ def test_a_keeper_goes_the_whole_way_on_pages(kept: Story, client, sign_in) -> N
         assert "nowordatall" in wrong.get_data(as_text=True)
         answer = client.post(
             f"{address}/confirm",
-            data={"first": said[seat][asked[0] - 1], "second": said[seat][asked[1] - 1]},
+            data={"first": share_words[seat][asked[0] - 1], "second": share_words[seat][asked[1] - 1]},
         )
         assert answer.status_code == 303, answer.get_data(as_text=True)
     kept.to(kept.round.opens_at)
@@ -381,7 +381,9 @@ def test_a_keeper_goes_the_whole_way_on_pages(kept: Story, client, sign_in) -> N
         sign_in(LOGINS[seat])
         assert "请交回您保管的份额" in client.get(address).get_data(as_text=True)
         assert client.post(f"{address}/return", data={"words": "1 2 3"}).status_code == 422
-        assert client.post(f"{address}/return", data={"words": " ".join(said[seat])}).status_code == 303
+        assert (
+            client.post(f"{address}/return", data={"words": " ".join(share_words[seat])}).status_code == 303
+        )
     kept.to(kept.clock.now())
     assert kept.round.state == "counted"
 

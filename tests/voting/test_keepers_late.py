@@ -20,34 +20,34 @@ pytestmark = pytest.mark.integration
 
 
 def test_pages_and_sheets_name_the_earliest_closing_that_is_left(story: Story, client, sign_in) -> None:
-    kept = frozen(story)
-    here, was = f"/rounds/{kept.round.code}", kept.round.closes_at
-    kept.to(kept.round.opens_at + timedelta(hours=36))
+    frozen_story = frozen(story)
+    here, was = f"/rounds/{frozen_story.round.code}", frozen_story.round.closes_at
+    frozen_story.to(frozen_story.round.opens_at + timedelta(hours=36))
     sign_in("moderator")
-    share = take(kept, "moderator")
-    said = []
-    for made in (client.get(f"{here}/ballot.pdf"), client.post(f"{here}/key/moderator/sheet")):
-        said.append(
-            "".join(page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(made.data))
+    share = take(frozen_story, "moderator")
+    texts = []
+    for response in (client.get(f"{here}/ballot.pdf"), client.post(f"{here}/key/moderator/sheet")):
+        texts.append(
+            "".join(page.get_textpage().get_text_range() for page in pypdfium2.PdfDocument(response.data))
         )
-    confirm(kept, "moderator", share)
-    said += [client.get(at).text for at in (here, f"{here}/key", f"{here}/result", "/c/FT-LH/2026/rounds")]
+    confirm(frozen_story, "moderator", share)
+    texts += [client.get(at).text for at in (here, f"{here}/key", f"{here}/result", "/c/FT-LH/2026/rounds")]
     old, new = ("".join(last_minute(at).split()) for at in (was, was + timedelta(days=2)))
-    found = [(old in words, new in words) for words in ("".join(one.split()) for one in said)]
+    found = [(old in compact, new in compact) for compact in ("".join(text.split()) for text in texts)]
     assert found == [(False, True)] * 6
 
 
 def test_nor_do_the_first_pages_name_the_days_that_are_put_off(story: Story, sees) -> None:
-    kept = frozen(story)
-    was = kept.round.closes_at
-    kept.to(kept.round.opens_at + timedelta(hours=36))
+    frozen_story = frozen(story)
+    was = frozen_story.round.closes_at
+    frozen_story.to(frozen_story.round.opens_at + timedelta(hours=36))
     old, new = was, was + timedelta(days=2)
     for address in ("/", "/c/FT-LH", "/c/FT-LH/2026"):
         page = sees("resident02", address)
         assert [f"–{short_day(at - timedelta(hours=1))}" in page for at in (old, new)] == [False, True]
         assert last_minute(old) not in page
     assert last_minute(new) in sees("resident02", "/rounds/mine")
-    assert "投票推迟" in sees("resident02", f"/proposals/{kept.codes[0]}")
+    assert "投票推迟" in sees("resident02", f"/proposals/{frozen_story.codes[0]}")
 
 
 @pytest.mark.each_database

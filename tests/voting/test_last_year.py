@@ -27,12 +27,12 @@ def test_the_communitys_page_leads_to_last_years_vote_proposals_and_projects(vot
 
 def test_a_void_round_of_the_council_is_no_void_ballot(story: Story, sees) -> None:
     story.open_cycle(resolve_by="council")
-    one, _other = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
+    proposal, _other = story.advance({"长者饭堂": 60_000, "夜间照明": 45_000})
     story.freeze()
     with begin_write() as now:
-        hooks.proposal_decided(one.id, "carry", story.actor("moderator"), now)
+        hooks.proposal_decided(proposal.id, "carry", story.actor("moderator"), now)
     voids.void(story)
-    page = sees("resident02", f"/proposals/{one.code}")
+    page = sees("resident02", f"/proposals/{proposal.code}")
     assert ("表决作废" in page, "投票作废" in page) == (True, False)
     assert "表决作废，预算" in sees("resident02", "/log/QH/entries")
 

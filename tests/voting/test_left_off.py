@@ -68,7 +68,7 @@ def test_what_was_deferred_after_the_count_reads_that_no_repeated_round_waits(st
     assert (story.round.number, story.codes, queries.waits_to_be_carried(late)) == (2, [first.code], True)
     due = cycle_hooks.list_due_motions("proposal.advance", story.founded.community, story.clock.now())
     page = sees("resident02", f"/proposals/{late.code}")
-    assert ([one.code for one in due], "下次会议再议" in page) == ([late.code], True)
+    assert ([motion.code for motion in due], "下次会议再议" in page) == ([late.code], True)
     assert "重新表决也不等它" in page
 
 
@@ -83,8 +83,8 @@ def test_what_is_deferred_after_a_void_is_told_of_no_list_and_no_vote(story: Sto
     story.disclose("D1", [story.propose("健身角", 10_000)])  # keeps the cycle open
     story.to(places.due_after(d2.posted_at, story.pack.freeze_days))
     assert (late.state, story.round.number) == ("deferred", 1)
-    told, page = sees("resident01", "/letters"), sees("resident02", f"/proposals/{late.code}")
-    assert ("没有赶上这一轮" in told, "还不能交付表决，顺延。还缺" in told) == (False, True)
+    inbox_text, page = sees("resident01", "/letters"), sees("resident02", f"/proposals/{late.code}")
+    assert ("没有赶上这一轮" in inbox_text, "还不能交付表决，顺延。还缺" in inbox_text) == (False, True)
     assert ("定投票名单时" in page, "上一轮作废以后，表决条件还没有齐" in page) == (False, True)
 
 
@@ -99,10 +99,10 @@ def test_what_is_under_way_when_the_result_stands_is_deferred(story: Story, sees
     assert late.state == ("advanced" if advanced else "deliberating")  # the round may still be voided
     story.to(d3.gate_unconfirmed_at)
     assert (late.state, queries.waits_to_be_carried(late)) == ("deferred", True)
-    assert [one.kind for one in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
-    moved = [one for one in entries_of(late.ref) if one.kind == "proposal.moved"]
-    told = "".join(part.body.decode() for one in moved for part in parts(one))
-    assert ("可以再表决" in told, "可以带到下一批" in told) == (False, True)
+    assert [entry.kind for entry in entries_of(late.ref)].count("proposal.moved") == 2  # begun, deferred
+    moved = [entry for entry in entries_of(late.ref) if entry.kind == "proposal.moved"]
+    disclosed = "".join(part.body.decode() for entry in moved for part in parts(entry))
+    assert ("可以再表决" in disclosed, "可以带到下一批" in disclosed) == (False, True)
     assert "《夜间照明》没有赶上这一批的表决，顺延" in sees("resident01", "/letters")
     assert "已经计票，所以顺延" in sees("resident02", f"/proposals/{late.code}")
 
@@ -110,8 +110,8 @@ def test_what_is_under_way_when_the_result_stands_is_deferred(story: Story, sees
 @pytest.mark.parametrize("outcome", ["procedure", "substance"])
 def test_but_not_while_an_objection_can_void_the_round(story: Story, outcome: str) -> None:
     story.open_cycle()
-    *chosen, late = made = [story.propose(title, 40_000) for title in ("长者饭堂", "健身角", "夜间照明")]
-    story.deliberate(made)
+    *chosen, late = created = [story.propose(title, 40_000) for title in ("长者饭堂", "健身角", "夜间照明")]
+    story.deliberate(created)
     advance(story, chosen[0])
     story.to(places.due_after(advance(story, chosen[1]).posted_at, story.pack.freeze_days))
     d3 = voids.adopted(story, [story.codes] * 17)
@@ -166,7 +166,7 @@ def test_its_page_tells_until_when_it_is_carried_without_further_statements(stor
     assert "可以带着附议再提" in client.get(address).text
     with counted() as asked:
         client.get(address)
-    assert len([one for one in asked if one.startswith("SELECT")]) <= VISITOR
+    assert len([statement for statement in asked if statement.startswith("SELECT")]) <= VISITOR
     until = cycles.phases(later.id)["proposing"].ends_at
     assert [queries.may_yet_be_carried(late, until - timedelta(seconds=n)) for n in (1, 0)] == [True, False]
     with story.app.test_request_context():
@@ -187,10 +187,10 @@ def test_what_stays_deferred_is_promised_no_step_that_does_not_follow(story: Sto
             )
     page = sees("resident02", f"/notices/{newest(late, 'D1').code}")
     assert (late.state, "进入商议" in page, "已经顺延的仍然顺延" in page) == ("deferred", False, True)
-    told = sees("resident01", "/letters")
-    assert ("修改后会补充公示" in told, "请修改文本；它仍然顺延" in told) == (False, True)
+    inbox_text = sees("resident01", "/letters")
+    assert ("修改后会补充公示" in inbox_text, "请修改文本；它仍然顺延" in inbox_text) == (False, True)
     assert "去修改文本" in sees("resident01", f"/proposals/{late.code}")
-    words = replace(queries.text_of(queries.version(late.id, late.version)), title="南门夜间照明")
+    text = replace(queries.text_of(queries.version(late.id, late.version)), title="南门夜间照明")
     with begin_write() as now:
-        text_actions.amend(story.actor("resident01"), late, words, now)
+        text_actions.amend(story.actor("resident01"), late, text, now)
     assert (late.state, "去修改文本" in sees("resident01", f"/proposals/{late.code}")) == ("deferred", False)

@@ -31,8 +31,8 @@ def voted(story: Story, rule: str, first: int, second: int) -> None:
     story.advance({"一": 300_000, "二": 300_000})
     story.freeze()
     story.to(story.round.opens_at)
-    one, two = story.codes
-    story.cast_many([[one]] * first + [[two]] * second)
+    code_a, code_b = story.codes
+    story.cast_many([[code_a]] * first + [[code_b]] * second)
 
 
 def draw(story: Story) -> None:
@@ -103,7 +103,7 @@ def test_a_round_that_waits_for_its_lot_is_not_counted_at_every_tick(story: Stor
     finally:
         event.remove(db.engine, "before_cursor_execute", note)
     assert asked
-    assert not [one for one in asked if "FROM cast_vote_record" in one]
+    assert not [statement for statement in asked if "FROM cast_vote_record" in statement]
 
 
 def test_a_proof_by_recounts_pauses_before_each(story: Story) -> None:

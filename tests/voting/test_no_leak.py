@@ -75,12 +75,12 @@ class World:
 
     def client(self, login: str) -> Client:
         """Somebody's browser."""
-        made = self.app.test_client()
-        assert isinstance(made, Client)
-        made.inspect = False
+        browser = self.app.test_client()
+        assert isinstance(browser, Client)
+        browser.inspect = False
         if login:
-            assert made.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
-        return made
+            assert browser.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
+        return browser
 
 
 @contextmanager
@@ -102,7 +102,7 @@ def chance(seed: object) -> Iterator[None]:
 @pytest.fixture
 def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[list[World]]:
     """Both, with an open round and nobody's ballot yet."""
-    made = []
+    installations = []
     for name, choices in (
         ("one", lambda n, codes: codes[:2]),
         ("other", lambda n, codes: [codes[-1 - n % 2]]),
@@ -120,9 +120,9 @@ def worlds(databases: Databases, run_folder: Path, tmp_path: Path) -> Iterator[l
         app = create_app(from_environment(environment), clock)
         app.testing = True
         app.test_client_class = Client
-        made.append(World(app, clock, home, choices))
-    yield made
-    for world in made:
+        installations.append(World(app, clock, home, choices))
+    yield installations
+    for world in installations:
         with world.app.app_context():
             db.session.remove()
             for engine in db.engines.values():
@@ -187,12 +187,12 @@ def rows(world: World) -> dict[str, bytes]:
     return found
 
 
-def give_sealed(one: World, other: World) -> None:
+def give_sealed(source: World, target: World) -> None:
     """Put the sealed bytes of one application into the other, voter by voter."""
-    with one.app.app_context():
+    with source.app.app_context():
         sealed = db.session.execute(sa.text("SELECT sealed, entry_id FROM sealed_ballot")).all()
         db.session.remove()
-    with other.app.app_context(), db.engine.begin() as connection:
+    with target.app.app_context(), db.engine.begin() as connection:
         for body, entry in sealed:
             connection.execute(
                 sa.text("UPDATE sealed_ballot SET sealed = :body WHERE entry_id = :entry"),
@@ -224,10 +224,10 @@ def files(world: World) -> dict[str, bytes]:
     }
 
 
-def differing(one: dict[str, bytes], other: dict[str, bytes]) -> list[str]:
+def differing(first: dict[str, bytes], other: dict[str, bytes]) -> list[str]:
     """Where two applications say something else."""
-    assert one.keys() == other.keys()
-    return [where for where in one if one[where] != other[where]]
+    assert first.keys() == other.keys()
+    return [where for where in first if first[where] != other[where]]
 
 
 def test_no_page_line_row_or_file_depends_on_a_choice(
@@ -236,15 +236,15 @@ def test_no_page_line_row_or_file_depends_on_a_choice(
     caplog.set_level(logging.DEBUG)
     for world in worlds:
         vote(world)
-    one, other = (said(world, caplog, EVERYBODY) for world in worlds)
-    assert len(one) > 600
-    assert differing(one, other) == []
+    first, other = (said(world, caplog, EVERYBODY) for world in worlds)
+    assert len(first) > 600
+    assert differing(first, other) == []
     give_sealed(*worlds)
     for world in worlds:
         close(world)
-    one, other = (said(world, caplog, OFFICES) for world in worlds)
-    assert b"round.closed" in one["table log_entry"]
-    assert differing(one, other) == []
+    first, other = (said(world, caplog, OFFICES) for world in worlds)
+    assert b"round.closed" in first["table log_entry"]
+    assert differing(first, other) == []
 
 
 def test_one_voter_more_is_seen_so_the_comparison_can_fail(
@@ -254,8 +254,8 @@ def test_one_voter_more_is_seen_so_the_comparison_can_fail(
         by = worlds[1].client("resident40")
         chosen = worlds[1].codes()[:1]
         assert by.post(f"/rounds/{ballot.ROUND}/ballot", data={"choices": chosen}).status_code == 303
-    one, other = (said(world, caplog, ("",)) for world in worlds)
-    seen = set(differing(one, other))
+    first, other = (said(world, caplog, ("",)) for world in worlds)
+    seen = set(differing(first, other))
     assert {
         f"visitor /rounds/{ballot.ROUND}",
         "table roll_mark",

@@ -34,9 +34,9 @@ def test_the_council_resolves_and_the_page_says_why(greedy: Story, client) -> No
     round_ = greedy.round
     assert (round_.state, round_.resolve_by) == ("reconciled", "council")
     assert (round_.ballots, round_.invalid) == (None, 2)
-    assert [one.state for one in queries.proposals_of(round_.id)] == ["on_ballot"]
+    assert [proposal.state for proposal in queries.proposals_of(round_.id)] == ["on_ballot"]
     assert disclosed(greedy, "round.reconciled")[0]["ballots"] == 2
-    [entry] = [one for one in notices.entries_of(round_.ref) if one.kind == "round.too_few"]
+    [entry] = [log_entry for log_entry in notices.entries_of(round_.ref) if log_entry.kind == "round.too_few"]
     assert "没有一张有效" in b"".join(part.body for part in notices.parts(entry)).decode()
     page = client.get(f"/rounds/{round_.code}").text
     assert ("第1轮居民投票" in page, "没有一张有效" in page, "延长" in page) == (True, True, False)
@@ -52,7 +52,9 @@ def test_the_council_resolves_and_the_page_says_why(greedy: Story, client) -> No
 
 def test_its_disclosure_does_not_blame_the_turnout(greedy: Story, client) -> None:
     voted(greedy, [], 2, BLANK, 2)
-    [entry] = [one for one in notices.entries_of(greedy.round.ref) if one.kind == "round.too_few"]
+    [entry] = [
+        log_entry for log_entry in notices.entries_of(greedy.round.ref) if log_entry.kind == "round.too_few"
+    ]
     page = client.get(f"/disclosures/QH/{entry.index}").text
     assert ("没有一张有效" in page, "投票率不足" in page) == (True, False)
 
@@ -92,7 +94,9 @@ def test_with_a_ballot_missing_it_is_held_again(greedy: Story, client) -> None:
 def test_the_notice_counts_invalid_ballots_among_those_that_came_in(greedy: Story) -> None:
     voted(greedy, [greedy.codes] * 3, 2, BLANK, 2)
     greedy.adopt()
-    [entry] = [one for one in notices.entries_of(greedy.cycle.ref) if one.kind == "notice.D3"]
+    [entry] = [
+        log_entry for log_entry in notices.entries_of(greedy.cycle.ref) if log_entry.kind == "notice.D3"
+    ]
     parts = {part.name: part.body.decode() for part in notices.parts(entry)}
     assert "收到选票5张" in parts["text"]
     assert '"ballots":3' in parts["facts"]

@@ -87,10 +87,10 @@ def test_the_allowance_is_never_more_than_the_reserve_holds() -> None:
 
 
 def urge(story: Story, yuan: int) -> None:
-    words = Text("围墙裂缝", "要倒了。", "加固。", "三栋楼下", "全体居民", "works", Money.yuan(yuan))
+    content = Text("围墙裂缝", "要倒了。", "加固。", "三栋楼下", "全体居民", "works", Money.yuan(yuan))
     with begin_write() as now:
         urgent_actions.order(
-            story.actor("officer"), story.actor("worker1").id, story.cycle, words, now, matter=None
+            story.actor("officer"), story.actor("worker1").id, story.cycle, content, now, matter=None
         )
 
 

@@ -51,7 +51,7 @@ def test_a_record_from_paper_is_told_apart_by_nothing(voting: Story) -> None:
     papers.finish(voting, 1)
     voting.to(voting.clock.now())
     receipts = [record_content.read(text).receipt for _id, text in queries.records(voting.round.id)]
-    assert {len(one) for one in receipts} == {64}
+    assert {len(receipt) for receipt in receipts} == {64}
     assert len(set(receipts)) == 21
 
 

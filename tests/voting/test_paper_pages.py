@@ -38,13 +38,13 @@ def open_round(story: Story) -> Story:
 def test_from_the_printer_to_the_log(open_round: Story, client, sign_in) -> None:  # type: ignore[no-untyped-def]
     sign_in("worker1")
     assert client.post(PAPER, data={"sheets": "3"}).status_code == 303
-    made = client.post(f"{PAPER}/runs/1/sheets.pdf")
-    assert made.status_code == 200
-    assert made.headers["Cache-Control"] == "no-store"
-    assert "ETag" not in made.headers
+    response = client.post(f"{PAPER}/runs/1/sheets.pdf")
+    assert response.status_code == 200
+    assert response.headers["Cache-Control"] == "no-store"
+    assert "ETag" not in response.headers
     assert client.post(f"{PAPER}/runs/1/sheets.pdf").status_code == 409
     assert client.post(f"{PAPER}/runs/1/count").status_code == 303  # shown first, then confirmed
-    stubs, serials, orders = _sheets(made.data)
+    stubs, serials, orders = _sheets(response.data)
     db.session.rollback()
     assert stubs == [f"FT-LH-2026-R1/{paper_numbers.stub(n).replace('-', '')}" for n in (1, 2, 3)]
     assert sorted(serials) == paper_sheet_queries.serials(open_round.round.id)
@@ -97,9 +97,9 @@ def test_a_ballot_of_two_pages_says_so_on_each(story: Story, client, sign_in) ->
     assert client.post(PAPER, data={"sheets": "2"}).status_code == 303
     assert "请单面打印" in client.get(f"{PAPER}/runs/1").text
     document = pypdfium2.PdfDocument(client.post(f"{PAPER}/runs/1/sheets.pdf").data)
-    said = ["".join(page.get_textpage().get_text_bounded().split()) for page in document]
-    assert len(said) == 4
-    for n, page in enumerate(said):
+    texts = ["".join(page.get_textpage().get_text_bounded().split()) for page in document]
+    assert len(texts) == 4
+    for n, page in enumerate(texts):
         assert f"这张选票共2页，这是第{n % 2 + 1}页" in page
         assert ("U+20BB7" in page) == bool(n % 2)
 
@@ -164,7 +164,7 @@ def test_pages_ask_the_database_little(open_round: Story, client, sign_in, state
         client.get(PAPER + page)
         with counted() as asked:
             assert client.get(PAPER + page).status_code == 200
-        assert len(asked) <= 12, f"{page}: {len(asked)}\n" + "\n".join(one[:160] for one in asked)
+        assert len(asked) <= 12, f"{page}: {len(asked)}\n" + "\n".join(statement[:160] for statement in asked)
     with counted() as asked:
         client.get("/rounds/FT-LH-2026-R1")
     assert len(asked) <= 12
@@ -198,10 +198,10 @@ def test_the_sitting_of_who_left_office_is_ended_by_another(voting: Story, clien
     assert client.post(f"{own}/entry/close", data={"whose": gone}).status_code == 403
     sign_in("moderator")
     assert f'name="whose" value="{gone}"' in client.get(f"{own}/differences").text
-    sent = [client.post(f"{own}/entry/close", data={"whose": one}) for one in ("x", 10**30, gone, gone)]
-    assert [one.status_code for one in sent] == [409, 409, 303, 409]
-    noted = [one for one in journal.history(voting.round.ref) if one.act == "paper.close_pass"]
-    assert [one.person_id for one in noted] == [voting.actor("moderator").id]
+    sent = [client.post(f"{own}/entry/close", data={"whose": whose}) for whose in ("x", 10**30, gone, gone)]
+    assert [response.status_code for response in sent] == [409, 409, 303, 409]
+    noted = [entry for entry in journal.history(voting.round.ref) if entry.act == "paper.close_pass"]
+    assert [entry.person_id for entry in noted] == [voting.actor("moderator").id]
     assert "还有 1 张选票只有一个人录过" in client.post(f"{own}/finish", data={"in_box": "2"}).text
     papers.read_by(voting, "worker1", {serials[1]: "1"})
     papers.finish(voting, 2, "有人离任。")

@@ -25,7 +25,7 @@ def test_one_voter_and_one_stub_are_used_once(voting: Story, app: Flask) -> None
     papers.hand_out(voting, 1, 8)
     round_id, a = voting.round.id, voting.codes[0]
     db.session.rollback()
-    told: list[str] = []
+    outcomes: list[str] = []
     together = threading.Barrier(12)
 
     def come(login: str, number: int) -> None:
@@ -36,15 +36,15 @@ def test_one_voter_and_one_stub_are_used_once(voting: Story, app: Flask) -> None
                     papers.hand_in(voting, login, number, f"form {threading.get_ident()}")
                 else:
                     voting.cast(login, a)
-                told.append("done")
+                outcomes.append("done")
             except Refused as no:
-                told.append(no.refusal.code)
+                outcomes.append(no.refusal.code)
             finally:
                 db.session.remove()
 
     same_voter = [("resident01", n) for n in (1, 2, 3, 4)] + [("resident01", 0)] * 2
     same_stub = [(f"resident{n:02d}", 5) for n in range(2, 8)]
-    threads = [threading.Thread(target=come, args=one) for one in (*same_voter, *same_stub)]
+    threads = [threading.Thread(target=come, args=arguments) for arguments in (*same_voter, *same_stub)]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -53,4 +53,4 @@ def test_one_voter_and_one_stub_are_used_once(voting: Story, app: Flask) -> None
     assert paper_queries.account(round_id).used == 2
     assert paper_sheet_queries.handed_in(round_id) == 2
     assert not queries.sealed(round_id)
-    assert set(told) <= {"done", "paper_is_in", "paper_is_in_already", "stub_ended"}
+    assert set(outcomes) <= {"done", "paper_is_in", "paper_is_in_already", "stub_ended"}

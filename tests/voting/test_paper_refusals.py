@@ -25,9 +25,9 @@ from support.voting import Story
 pytestmark = pytest.mark.integration
 
 
-def code_of(did: Callable[[], object]) -> str:
+def code_of(action: Callable[[], object]) -> str:
     with pytest.raises(Refused) as no:
-        did()
+        action()
     return no.value.refusal.code
 
 
@@ -40,7 +40,7 @@ def spoil(story: Story, number: int, serial: str = "") -> None:
 def story(story: Story) -> Story:
     """Any turnout will do."""
     opened = story.open_cycle
-    story.open_cycle = lambda **pack: opened(min_turnout=0, **pack)  # type: ignore[method-assign]
+    story.open_cycle = lambda **ruleset: opened(min_turnout=0, **ruleset)  # type: ignore[method-assign]
     return story
 
 
@@ -237,14 +237,14 @@ def test_the_database_refuses_in_plain_sql(voting: Story) -> None:
     papers.read_by(voting, "worker2", {serials[0]: "2"})
     papers.enter(voting, "worker3", serials[1], "1")
     wrong = []
-    for what, (guard, statement) in GUARDS.items():
+    for what, (trigger, statement) in GUARDS.items():
         postgres = db.engine.dialect.name == "postgresql"
-        said = {"true": "TRUE" if postgres else "1", "false": "FALSE" if postgres else "0"}
+        literals = {"true": "TRUE" if postgres else "1", "false": "FALSE" if postgres else "0"}
         try:
-            db.session.execute(text(statement.format(**said)))
+            db.session.execute(text(statement.format(**literals)))
             wrong.append(f"{what}: done")
         except DatabaseError as error:
-            if not any(name in str(error) for name in guard.split("|")):
+            if not any(name in str(error) for name in trigger.split("|")):
                 wrong.append(f"{what}: {error}"[:300])
         db.session.rollback()
     assert not wrong, "\n".join(wrong)

@@ -33,15 +33,15 @@ def refused(form: str, typed: str) -> str:
 def test_a_check_digit_notices_every_slip() -> None:
     assert paper_numbers.check_digit("572") == "4"  # the example of the literature
     for number in range(1, 400):
-        whole = f"{number:04d}{paper_numbers.check_digit(f'{number:04d}')}"
-        assert paper_numbers.is_whole(whole)
+        valid = f"{number:04d}{paper_numbers.check_digit(f'{number:04d}')}"
+        assert paper_numbers.is_whole(valid)
         for at in range(5):
             for digit in "0123456789":
-                other = whole[:at] + digit + whole[at + 1 :]
-                assert paper_numbers.is_whole(other) == (other == whole)
+                other = valid[:at] + digit + valid[at + 1 :]
+                assert paper_numbers.is_whole(other) == (other == valid)
         for at in range(4):
-            swapped = whole[:at] + whole[at + 1] + whole[at] + whole[at + 2 :]
-            assert paper_numbers.is_whole(swapped) == (swapped == whole)
+            swapped = valid[:at] + valid[at + 1] + valid[at] + valid[at + 2 :]
+            assert paper_numbers.is_whole(swapped) == (swapped == valid)
 
 
 @pytest.mark.parametrize(
@@ -72,7 +72,9 @@ def test_serials_are_drawn_without_order_and_never_twice() -> None:
     first = paper_numbers.draw_serials(500, [])
     more = paper_numbers.draw_serials(500, first)
     assert len({*first, *more}) == 1000
-    assert all(len(one) == 8 and paper_numbers.is_whole(one) and one[0] != "0" for one in [*first, *more])
+    assert all(
+        len(serial) == 8 and paper_numbers.is_whole(serial) and serial[0] != "0" for serial in [*first, *more]
+    )
     assert first != sorted(first)
     assert paper_numbers.read_serial(paper_numbers.serial(first[0])) == first[0]
 
@@ -126,6 +128,6 @@ def test_how_many_sheets() -> None:
 
 def test_missing_stubs_are_told_as_ranges() -> None:
     assert paper_numbers.stubs([]) == []
-    told = paper_numbers.stubs([12, 7, 13, 14, 20, 21])
+    ranges = paper_numbers.stubs([12, 7, 13, 14, 20, 21])
     ends = [(7,), (12, 14), (20, 21)]
-    assert told == [" – ".join(map(paper_numbers.stub, pair)) for pair in ends]
+    assert ranges == [" – ".join(map(paper_numbers.stub, pair)) for pair in ends]

@@ -48,9 +48,9 @@ def repacked(data: bytes, **members: bytes) -> bytes:
     """The same file with members replaced or added."""
     kept = io.BytesIO()
     with zipfile.ZipFile(io.BytesIO(data)) as old, zipfile.ZipFile(kept, "w", zipfile.ZIP_DEFLATED) as new:
-        for one in old.infolist():
-            if one.filename not in members:
-                new.writestr(one.filename, old.read(one))
+        for member in old.infolist():
+            if member.filename not in members:
+                new.writestr(member.filename, old.read(member))
         for name, body in members.items():
             new.writestr(name, body)
     return kept.getvalue()
@@ -156,7 +156,7 @@ def test_every_bad_line_and_only_confirmed_good_ones(box: tuple[Story, list[str]
         before = db.session.query(PaperEntry).count()
         page = client.post("/rounds/FT-LH-2026-R1/paper/upload", data={"file": (io.BytesIO(data), name)})
         assert page.status_code == 200, page.text
-        for told in (
+        for expected in (
             "第 3 行：选票上没有 9 号项目",
             f"第 4 行：票号 {paper_numbers.serial(c)} 您已经录过",
             "第 5 行：票号和第2行重复",
@@ -164,7 +164,7 @@ def test_every_bad_line_and_only_confirmed_good_ones(box: tuple[Story, list[str]
             f"第 7 行：本轮没有票号 {paper_numbers.serial(foreign)} 的选票",
             "第 9 行：没有输入选了哪几号",
         ):
-            assert told in page.text
+            assert expected in page.text
         assert "录入这 2 张" in page.text
         assert db.session.query(PaperEntry).count() == before
     token = page.text.split('name="token"')[1].split('value="')[1].split('"')[0]
@@ -258,7 +258,7 @@ def test_no_ballot_counts_with_fewer_choices_than_were_on_the_sheet(
 ) -> None:  # type: ignore[no-untyped-def]
     story, (a, b, c, *_rest) = box
     sheet = {a: "1 2", b: "2 3", c: "1 3"}
-    whole = [
+    expected = [
         (
             s,
             paper_upload.check(story.round, story.actor("worker1").id, f"票号,选择\n{s},{m}\n".encode()).good[
@@ -273,7 +273,7 @@ def test_no_ballot_counts_with_fewer_choices_than_were_on_the_sheet(
             good = paper_upload.check(story.round, story.actor("worker1").id, data).good
         except Refused:
             continue
-        assert good in ([], whole), damage
+        assert good in ([], expected), damage
         read |= {damage} if good else set()
     assert read == {
         "quoted",
@@ -296,7 +296,7 @@ def test_no_ballot_counts_with_fewer_choices_than_were_on_the_sheet(
         )
     db.session.rollback()
     kept = {(entry.serial, entry.content) for entry in db.session.query(PaperEntry)}
-    assert kept == {(serial, marks.content) for serial, marks in whole}
+    assert kept == {(serial, marks.content) for serial, marks in expected}
 
 
 def test_a_code_that_may_have_lost_its_zero_is_pointed_out(

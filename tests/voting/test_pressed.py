@@ -84,7 +84,7 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
             lots.enter_number(story.actor(login), db.session.get_one(Lot, lot_id), "4711", now)
     auditor, drawn = as_("auditor"), f"/rounds/{story.round.code}/samples/1"
     figures = auditor.get(drawn.removesuffix("/1")).text
-    assert all(said in figures for said in ("抽到了1户，已经问到0户", "一共 1 户登记", "抽查户数"))
+    assert all(expected in figures for expected in ("抽到了1户，已经问到0户", "一共 1 户登记", "抽查户数"))
     assert "1人" not in figures + auditor.get(drawn).text
     assert "请问家里有没有人投过" in auditor.get(drawn).text
     assert "是本人或者家里人投的" in auditor.get(drawn).text
@@ -103,8 +103,10 @@ def test_a_drawn_household_is_asked_about_all_of_it_and_answers_once(story: Stor
     assert times("sample.answer") == 1
     assert "0户确认是家里人投的，1户说谁也没有投过" in auditor.submit(drawn, "/report").text
     assert times("sample.report") == 1
-    said = db.session.scalars(select(LogEntry.sentence).where(LogEntry.kind == "round.marks_sampled")).one()
-    assert "户确认是家里人投的" in said
+    sentence = db.session.scalars(
+        select(LogEntry.sentence).where(LogEntry.kind == "round.marks_sampled")
+    ).one()
+    assert "户确认是家里人投的" in sentence
 
 
 def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presses(voting: Story, as_) -> None:
@@ -129,7 +131,9 @@ def test_a_run_is_given_up_a_sheet_spoiled_and_one_line_taken_back_by_two_presse
     papers.to_entering(voting)
     worker = as_("worker1")
     assert worker.tries(f"{PAPER}/entry", "/entry", serial=serials[3], marks="1").status >= 400
-    stale, _second, page = (worker.submit(f"{PAPER}/entry", serial=one, marks="1") for one in serials[:3])
+    stale, _second, page = (
+        worker.submit(f"{PAPER}/entry", serial=serial, marks="1") for serial in serials[:3]
+    )
     for _press in range(2):
         assert "您这一次录了 2 张" in worker.send(page, "/undo").text
     for old, action, typed in ((stale, "/undo", {}), (page, "/entry", {"serial": "-"})):

@@ -192,9 +192,9 @@ def imported(story: Story, tmp_path: Path, text: str) -> Result:
 
 
 def test_a_file_brought_in_again_is_said_to_be_there(story: Story, tmp_path: Path) -> None:
-    said = [imported(story, tmp_path, text).stderr for text in (SMALL, SMALL + "5;c\n", SMALL)]
-    assert ["here already" in one for one in said] == [False, False, True]
-    assert "as FT-LH-I1;" in said[2]
+    outputs = [imported(story, tmp_path, text).stderr for text in (SMALL, SMALL + "5;c\n", SMALL)]
+    assert ["here already" in output for output in outputs] == [False, False, True]
+    assert "as FT-LH-I1;" in outputs[2]
 
 
 def test_a_wrong_community_or_account_is_refused_before_counting(story: Story, tmp_path: Path) -> None:

@@ -105,10 +105,10 @@ def test_nothing_can_be_looked_up_before_counting_or_with_too_few_records(voting
 def test_in_one_s_name_stands_yes_or_no_and_the_channel(voting: Story, client: Any, sign_in: Any) -> None:
     voting.cast("resident01", voting.codes[0])
     sign_in("resident01")
-    said = client.get("/rounds/mine")
-    assert said.headers["Cache-Control"] == "no-store"
-    assert "有，网上" in said.get_data(as_text=True)
-    assert not any(code in said.get_data(as_text=True) for code in voting.codes)
+    response = client.get("/rounds/mine")
+    assert response.headers["Cache-Control"] == "no-store"
+    assert "有，网上" in response.get_data(as_text=True)
+    assert not any(code in response.get_data(as_text=True) for code in voting.codes)
     sign_in("resident02")
     body = client.get("/rounds/mine").get_data(as_text=True)
     assert "没有" in body

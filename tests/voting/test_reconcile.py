@@ -84,10 +84,10 @@ def test_a_difference_waits_for_its_explanation_and_changes_nothing(voting: Stor
     voted(voting, [[a], [a, b]] * 10, 4, "1", 3)
     round_ = voting.round
     assert (round_.state, round_.opened_at) == ("entering", None)
-    told = disclosed(voting, "round.difference")[0]
-    assert (told["short"], told["over"]) == (1, 0)
-    desk = reconcile_pages.desk(voting.actor("worker1"), round_.state_since)
-    assert [item.endpoint for item in desk] == ["voting.reconciliation"]
+    difference = disclosed(voting, "round.difference")[0]
+    assert (difference["short"], difference["over"]) == (1, 0)
+    tasks = reconcile_pages.desk(voting.actor("worker1"), round_.state_since)
+    assert [item.endpoint for item in tasks] == ["voting.reconciliation"]
     assert reconcile_pages.desk(voting.actor("resident01"), round_.state_since) == []
     voting.pass_days(1)
     assert voting.round.state == "entering"
@@ -106,8 +106,8 @@ def test_a_difference_waits_for_its_explanation_and_changes_nothing(voting: Stor
     assert no.value.refusal.code == "explanation_missing"
 
     explain(voting, paper="第二个居民登记后把选票带走了，没有投进票箱。")
-    said = disclosed(voting, "round.explained")[0]
-    assert said["explanations"] == [{"explanation": {"part": "said-1"}, "pile": "paper"}]
+    explained = disclosed(voting, "round.explained")[0]
+    assert explained["explanations"] == [{"explanation": {"part": "said-1"}, "pile": "paper"}]
     with pytest.raises(Refused) as no:
         explain(voting, paper="再说一遍。")
     assert no.value.refusal.code == "nothing_to_explain"
@@ -182,13 +182,13 @@ def test_nobody_explains_in_time(voting: Story) -> None:
     round_ = voting.round
     until = reconcile_queries.in_force(round_.id)[0].due_at
     voting.to(until - timedelta(hours=1))
-    told = select(Letter.person_id).where(Letter.url.endswith("/reconciliation"))
-    worker = db.session.scalars(told.where(Letter.person_id == voting.actor("worker1").id)).all()
+    recipients = select(Letter.person_id).where(Letter.url.endswith("/reconciliation"))
+    worker = db.session.scalars(recipients.where(Letter.person_id == voting.actor("worker1").id)).all()
     assert len(worker) == 2  # when it was found, and the day before the time is over
     assert voting.round.state == "entering"
     voting.to(until)
     late = disclosed(voting, "round.overdue")
-    assert [one["overdue_step"] for one in late] == ["explaining"]
+    assert [facts["overdue_step"] for facts in late] == ["explaining"]
     with pytest.raises(Refused) as no:
         explain(voting, paper="来晚了。")
     assert no.value.refusal.code == "too_late_to_explain"
@@ -225,8 +225,8 @@ def test_an_outage_takes_nothing_of_the_time_to_explain(voting: Story, explains:
     [known] = reconcile_queries.in_force(voting.round.id)
     assert known.due_at >= voting.clock.now() + timedelta(days=3)
     assert len(disclosed(voting, "round.difference")) == 2
-    said = select(LogEntry.sentence).where(LogEntry.kind == "round.difference").order_by(LogEntry.index)
-    assert ["无法访问" in one for one in db.session.scalars(said)] == [False, True]
+    sentences = select(LogEntry.sentence).where(LogEntry.kind == "round.difference").order_by(LogEntry.index)
+    assert ["无法访问" in sentence for sentence in db.session.scalars(sentences)] == [False, True]
     assert disclosed(voting, "round.overdue") == []
     if explains:
         explain(voting, paper="一张没有投进票箱。")
@@ -245,7 +245,7 @@ def test_paper_is_not_entered_in_time(voting: Story) -> None:
     reminded = db.session.scalars(select(Letter.msgid).where(Letter.msgid.contains("录完"))).all()
     assert reminded
     voting.to(until)
-    assert [one["overdue_step"] for one in disclosed(voting, "round.overdue")] == ["entering"]
+    assert [facts["overdue_step"] for facts in disclosed(voting, "round.overdue")] == ["entering"]
     voting.pass_days(2)
     assert len(disclosed(voting, "round.overdue")) == 1
     for worker in ("worker1", "worker2"):

@@ -102,7 +102,7 @@ def test_a_void_round_asks_for_no_explanation(client: Client, voting: Story, sig
     assert (late.status_code, "没有等待说明的差异" in late.text) == (409, True)
     for page in (client.get(address).text, client.get(f"{address}/reconciliation").text, late.text):
         assert "差异不用再处理" in page
-        assert not [words for words in ("才能开票", "去书面说明", "提交书面说明") if words in page]
+        assert not [phrase for phrase in ("才能开票", "去书面说明", "提交书面说明") if phrase in page]
 
 
 def blanks_out(story: Story) -> str:
@@ -128,8 +128,8 @@ def test_those_that_do_not_are_a_difference_when_the_time_is_over(voting: Story,
     address = blanks_out(voting)
     voting.to(reconcile_queries.entering_until(voting.round))
     assert "少 3 张" in sees("resident01", address)
-    desk = sees("worker1", "/desk")
-    assert ("书面说明" in desk, "没用的空白选票" in desk) == (True, False)
+    tasks = sees("worker1", "/desk")
+    assert ("书面说明" in tasks, "没用的空白选票" in tasks) == (True, False)
 
 
 def test_what_is_explained_is_the_difference_that_was_shown(

@@ -59,8 +59,8 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
     ours = count_queries.counted(round_)
     ballots, fault = ballots_of(round_files.records_csv(round_).encode(), frozen)
     assert not fault
-    lot = dict(ours.standing.ties.lot)
-    found = count_again(frozen, ballots, lot)
+    draw_ranks = dict(ours.standing.ties.lot)
+    found = count_again(frozen, ballots, draw_ranks)
     assert found.ballots == 30
     assert found.winners == list(ours.winners)
     assert found.order == list(ours.order)
@@ -69,7 +69,7 @@ def test_records_and_frozen_terms_give_the_result(story: Story, pack: dict[str, 
     assert found.spent == ours.spent
 
 
-def ranked(story: Story, **said: int) -> list[Ballot]:
+def ranked(story: Story, **counts: int) -> list[Ballot]:
     """Two of a, b, c, d can be funded, by equal shares and a completion; `said`: how many rank them so."""
     caps = {"service": 200_000_00, "goods": 200_000_00, "works": 200_000_00}
     story.open_cycle(pool=300_000_00, caps=caps, ballot_form="ranked", rule="mes+greedy", ballot_choices=2)
@@ -77,24 +77,26 @@ def ranked(story: Story, **said: int) -> list[Ballot]:
     story.freeze()
     story.to(story.round.opens_at)
     codes = dict(zip("abcd", sorted(story.codes), strict=True))
-    ballots = [Ballot(tuple(codes[one] for one in order)) for order, n in said.items() for _ in range(n)]
-    for n, one in enumerate(ballots, start=1):
+    ballots = [Ballot(tuple(codes[key] for key in order)) for order, n in counts.items() for _ in range(n)]
+    for n, vote in enumerate(ballots, start=1):
         by, round_ = story.actor(f"resident{n:02d}"), story.round
         with begin_write(shared=True) as now:
-            actions.cast(by, round_, one, "", now)
+            actions.cast(by, round_, vote, "", now)
     story.close()
     return ballots
 
 
 def drawn_as(story: Story, order: str) -> None:
     """The lot between equals is drawn, with a public number that puts a, b, c, d in this order."""
-    lot = queries.tie_lot(story.round.id)
-    codes = {place.member_id: place.code for place in count_queries.lot_places(lot.id)}
+    tie_draw = queries.tie_lot(story.round.id)
+    codes = {place.member_id: place.code for place in count_queries.lot_places(tie_draw.id)}
     lines = sorted(queries.projects(story.round.id), key=lambda line: line.code)
-    wanted = [codes[lines["abcd".index(one)].id] for one in order]
+    wanted = [codes[lines["abcd".index(key)].id] for key in order]
     numbers = (f"{n:03d}" for n in range(1000))
-    number = next(one for one in numbers if list(draw(wanted, lot.log_root, one).order) == wanted)
-    story.to(lot.number_due_at)
+    number = next(
+        candidate for candidate in numbers if list(draw(wanted, tie_draw.log_root, candidate).order) == wanted
+    )
+    story.to(tie_draw.number_due_at)
     for login in ("moderator", "affairs"):
         by = story.actor(login)
         with begin_write() as now:
@@ -125,13 +127,13 @@ def test_a_bundle_without_the_draw_of_such_a_lot_is_not_called_wrong(story: Stor
     drawn_as(story, "bcad")
     round_ = story.adopt()
     assert doctor(story) == []
-    whole = tmp_path / "whole.zip"
-    whole.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    report = asked(whole)[1]
+    bundle_path = tmp_path / "whole.zip"
+    bundle_path.write_bytes(b"".join(bundle.make("FT-LH/2026")))
+    report = asked(bundle_path)[1]
     assert faults(report) == set()
     assert "tally" not in {check for check, _ in faults(report, "cannot")}
-    [drawn] = [one.index for one in notices.entries_of(round_.ref) if one.kind == "lot.drawn"]
-    with ZipFile(whole) as read:
+    [drawn] = [entry.index for entry in notices.entries_of(round_.ref) if entry.kind == "lot.drawn"]
+    with ZipFile(bundle_path) as read:
         kept = {path: read.read(path) for path in read.namelist() if not path.endswith(f"/{drawn}.json")}
     report = asked(zipped(with_manifest(kept), tmp_path / "part.zip"))[1]
     assert ("tally", "tally_other") not in faults(report)

@@ -178,11 +178,11 @@ def test_a_tick_by_hand_under_a_mistyped_home_moves_to_void_no_round(voting, env
     voting.cast_many([[voting.codes[0]]] * 16)
     mistyped = environment | {"MICRO_PROJECTS_HOME": str(tmp_path / "mistyped")}
     after = (voting.round.closes_at + timedelta(minutes=1)).isoformat()
-    for words, more in ((["tick", "--until", after], {}), (["tick"], {"MICRO_PROJECTS_CLOCK": after})):
-        said = CliRunner().invoke(cli, words, env=mistyped | more)
+    for arguments, more in ((["tick", "--until", after], {}), (["tick"], {"MICRO_PROJECTS_CLOCK": after})):
+        result = CliRunner().invoke(cli, arguments, env=mistyped | more)
         db.session.rollback()
         assert (moved(voting), voting.round.state) == (None, "open")
-        assert (said.exit_code, "MICRO_PROJECTS_HOME" in said.output) == (2, True)
+        assert (result.exit_code, "MICRO_PROJECTS_HOME" in result.output) == (2, True)
 
 
 def test_a_key_that_comes_back_finds_too_few_voters_still_given_their_days(voting, sees):

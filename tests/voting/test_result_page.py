@@ -85,10 +85,10 @@ def test_the_rounds_of_equal_shares(story: Story, client: Client, tmp_path: Path
         in page
     )
     assert "均等份额法" in page
-    one = text(client.get(f"/rounds/{code}/result/2"))
-    assert "选它的人的钱花到哪里" in one
-    assert re.search(r"还剩.*?100\.00 PLN.*?一开始共有.*?600\.00 PLN", one, re.S)
-    assert re.search(r"第 1 轮.*?The bridge.*?6.*?5", one, re.S)
+    detail_page = text(client.get(f"/rounds/{code}/result/2"))
+    assert "选它的人的钱花到哪里" in detail_page
+    assert re.search(r"还剩.*?100\.00 PLN.*?一开始共有.*?600\.00 PLN", detail_page, re.S)
+    assert re.search(r"第 1 轮.*?The bridge.*?6.*?5", detail_page, re.S)
 
 
 def test_ties_that_mattered_are_told_with_both_orders(story: Story, client: Client, tmp_path: Path) -> None:
@@ -111,7 +111,9 @@ def test_what_the_page_says_was_kept_when_it_was_counted(
     with called() as ran:
         text(client.get(f"/rounds/{code}/result"))
     assert ran[explaining.read.__code__]
-    assert [one for one in (count_queries.counted, count, explain) if ran[unwrap(one).__code__]] == []
+    assert [
+        function for function in (count_queries.counted, count, explain) if ran[unwrap(function).__code__]
+    ] == []
 
 
 @pytest.mark.parametrize("rule", ["greedy", "equalshares"])
@@ -132,7 +134,10 @@ def test_two_hundred_projects_within_the_budget(
 
 def test_what_its_group_put_out_is_not_said_to_have_lacked_money(story: Story, sees) -> None:
     story.open_cycle(rule="mes")
-    a, b, c = (one.code for one in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000}))
+    a, b, c = (
+        proposal.code
+        for proposal in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000, "健身角": 30_000})
+    )
     with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
     story.freeze()

@@ -29,7 +29,7 @@ def test_what_makes_a_proposal_ready() -> None:
     assert not standing(gate=False).ready
     assert not standing(same_text=False).ready
     assert not standing(state="deliberating").ready
-    assert all(not standing(conditions=CONDITIONS - {one}).ready for one in CONDITIONS)
+    assert all(not standing(conditions=CONDITIONS - {condition}).ready for condition in CONDITIONS)
     assert standing(state="on_ballot", gate=False, conditions=frozenset()).ready
     assert not standing(state="deferred").waits
     assert standing(state="deliberating").waits

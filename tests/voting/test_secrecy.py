@@ -253,8 +253,12 @@ def test_without_keepers_no_page_promises_that_nobody_can_open_a_ballot(voting: 
     with voting.app.test_request_context():
         pages = url_for("voting.vote", code=voting.round.code), url_for("front.own_data_page")
     for page in pages:
-        said = sees("resident01", page)
-        assert ("加密封存" in said, "谁也打不开" in said, "从来对不上" in said) == (True, False, False)
+        page_text = sees("resident01", page)
+        assert ("加密封存" in page_text, "谁也打不开" in page_text, "从来对不上" in page_text) == (
+            True,
+            False,
+            False,
+        )
 
 
 def test_with_keepers_database_and_key_folder_together_open_nothing(story: Story, tmp_path: Path) -> None:

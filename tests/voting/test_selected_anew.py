@@ -44,8 +44,8 @@ def selected_anew(story: Story, late: bool = False) -> str:
 def overdue(story: Story, code: str) -> tuple[int, int]:
     """How often that was disclosed, and whether the home page says it."""
     proposal = proposals.by_code(code)
-    said = sum(entry.kind == "proposal.overdue" for entry in entries_of(proposal.ref))
-    return said, len(legacy_proposals.overdue_approvals(proposal.path, story.clock.now()))
+    times = sum(entry.kind == "proposal.overdue" for entry in entries_of(proposal.ref))
+    return times, len(legacy_proposals.overdue_approvals(proposal.path, story.clock.now()))
 
 
 def test_the_void_rounds_notice_lets_nothing_be_approved_or_overdue(year: Story) -> None:

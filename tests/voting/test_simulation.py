@@ -102,8 +102,8 @@ def test_last_rounds_ballots_by_every_rule(
     answer = client.post(PAGE, data={"round": code, "thresholds": "5 9", "budget": "90000"})
     text = answer.get_data(as_text=True)
     assert answer.status_code == 200, text
-    for words in ("至少 5 票", "至少 9 票", "均等份额", "21张", "¥90,000"):
-        assert words in text
+    for expected in ("至少 5 票", "至少 9 票", "均等份额", "21张", "¥90,000"):
+        assert expected in text
     source = simulation.of_round(counted.founded.community, code, counted.cycle)
     (base, *others) = simulation.simulate(source)
     assert set(base.counted.winners) == {
@@ -111,14 +111,14 @@ def test_last_rounds_ballots_by_every_rule(
         for line in queries.result(counted.round.id)
         if line.allocation and line.allocation.funded
     }
-    assert {one.rule.name for one in [base, *others]} >= {
+    assert {outcome.rule.name for outcome in [base, *others]} >= {
         "greedy",
         "greedy_no_skip",
         "mes",
         "mes_add1+greedy",
     }
     half = simulation.simulate(source, budget=Money(source.data.budget // 2))
-    assert all(one.counted.data.budget == source.data.budget // 2 for one in half)
+    assert all(outcome.counted.data.budget == source.data.budget // 2 for outcome in half)
 
 
 def test_never_while_people_vote_or_ballots_wait(

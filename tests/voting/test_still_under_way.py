@@ -28,8 +28,8 @@ pytestmark = pytest.mark.integration
 def frozen_without(story: Story) -> tuple[Proposal, Proposal]:
     """One is on the ballot; the other was still deliberated when that was fixed."""
     story.open_cycle()
-    first, late = made = [story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明")]
-    story.deliberate(made)
+    first, late = created = [story.propose(title, 40_000) for title in ("长者饭堂", "夜间照明")]
+    story.deliberate(created)
     d2 = advance(story, first)
     story.to(places.due_after(d2.posted_at, story.pack.freeze_days))
     assert story.codes == [first.code]
@@ -73,7 +73,7 @@ def test_what_is_deliberated_then_stays_before_the_council(story: Story) -> None
     uphold(story, first)
     story.pass_days(1)
     due = cycle_hooks.list_due_motions("proposal.advance", story.founded.community, story.clock.now())
-    assert ([one.code for one in due], story.cycle.state) == ([late.code], "open")
+    assert ([motion.code for motion in due], story.cycle.state) == ([late.code], "open")
 
 
 def test_what_never_gets_ready_holds_the_cycle_no_longer_than_a_ballot_would_wait(story: Story, sees) -> None:
@@ -93,8 +93,8 @@ def too_little_left(story: Story) -> tuple[Proposal, Proposal]:
     """The winner is approved and the round void; what is left pays neither for the loser nor for one deliberated."""
     story.open_cycle(pool=100_000_00, caps=dict.fromkeys(("service", "goods", "works"), 90_000_00))
     costs = {"长者饭堂": 85_000, "健身角": 15_000, "夜间照明": 20_000}
-    wins, loses, late = made = [story.propose(title, yuan) for title, yuan in costs.items()]
-    story.deliberate(made)
+    wins, loses, late = created = [story.propose(title, yuan) for title, yuan in costs.items()]
+    story.deliberate(created)
     advance(story, wins)
     story.to(places.due_after(advance(story, loses).posted_at, story.pack.freeze_days))
     notice = voids.adopted(story, [[wins.code]] * 17)
@@ -111,7 +111,7 @@ def test_that_a_round_is_not_repeated_is_disclosed_once(story: Story, sees) -> N
     assert (loses.state, late.state) == ("not_funded", "deliberating")
     story.to(advance(story, late).gate_unconfirmed_at)
     assert (late.state, story.round.number) == ("deferred", 1)
-    assert [one.kind for one in entries_of(story.round.ref)].count("round.not_repeated") == 1
+    assert [entry.kind for entry in entries_of(story.round.ref)].count("round.not_repeated") == 1
     assert "剩下的钱不够办您的提案“夜间照明”" in sees("resident01", "/letters")
     page = sees("resident02", f"/proposals/{late.code}")
     assert ("剩下的钱不够办它，所以顺延" in page, "表决条件还没有齐" in page) == (True, False)

@@ -40,5 +40,5 @@ def test_once_where_it_is_proven_harmless(voting: Story) -> None:
     voted(voting, [[a], [a, b]] * 10, 4, "1", 3)
     explain(voting, paper="票箱里少了一张，没有找到。")
     voting.to(voting.clock.now())
-    told = outcomes_told()
-    assert (len(told), set(told)) == (3, {notifications.SELECTED, notifications.NOT_FUNDED})
+    sent = outcomes_told()
+    assert (len(sent), set(sent)) == (3, {notifications.SELECTED, notifications.NOT_FUNDED})

@@ -40,9 +40,9 @@ ASKS_FOR_VOTES = (
 )
 
 
-def said_on(client, words, paths=FRONT):
+def said_on(client, phrase, paths=FRONT):
     """The pages that say it."""
-    return [path for path in paths if words in client.get(path).text]
+    return [path for path in paths if phrase in client.get(path).text]
 
 
 def resolve(story: Story, *choices: str) -> None:
@@ -66,7 +66,7 @@ def nobody_is_asked_to_vote(story: Story, client) -> None:
         f"/proposals/{story.codes[0]}",
     )
     assert said_on(client, "议事会逐项表决", pages) == list(pages)
-    assert {words: found for words in ASKS_FOR_VOTES if (found := said_on(client, words, pages))} == {}
+    assert {phrase: found for phrase in ASKS_FOR_VOTES if (found := said_on(client, phrase, pages))} == {}
 
 
 @pytest.fixture
@@ -129,9 +129,9 @@ def test_nor_does_an_author_read_of_a_residents_vote_on_their_desk(
     by_council: Story, client, sign_in
 ) -> None:
     sign_in("resident01")
-    desk = client.get("/desk").text
-    assert "已交付表决" in desk
-    assert "居民投票" not in desk
+    tasks = client.get("/desk").text
+    assert "已交付表决" in tasks
+    assert "居民投票" not in tasks
 
 
 def test_nor_after_too_few_have_voted_twice(voting: Story, client, sign_in) -> None:
@@ -159,9 +159,9 @@ def test_the_councils_result_says_of_each_project_why(by_council: Story, client,
     assert ("结果说明" in posted, "得票" in posted) == (True, False)
     assert said_on(client, "议事会的表决结果正在公示") == list(FRONT)
     sign_in("resident01")
-    letters = client.get("/letters").text
-    assert "议事会表决，您的提案“长者饭堂”入选了" in letters
-    assert "议事会表决结果公布了" in letters
+    inbox_text = client.get("/letters").text
+    assert "议事会表决，您的提案“长者饭堂”入选了" in inbox_text
+    assert "议事会表决结果公布了" in inbox_text
 
 
 @pytest.mark.parametrize("channels", ["paper", "paper booth letter_code"])
@@ -203,8 +203,10 @@ def test_a_voting_letter_names_no_way_that_the_round_lacks(story: Story, client,
     sign_in("worker1")
     entry = papers.entry_of(story, "resident01").code
     letter = client.post(f"/rounds/{story.round.code}/letters/one", data={"entry": entry})
-    said = "".join(PdfReader(BytesIO(letter.data)).pages[0].extract_text().replace("\u200b", "").split())
-    assert ("登录" in said, "纸质" in said) == (channel == "web", channel == "paper")
+    letter_text = "".join(
+        PdfReader(BytesIO(letter.data)).pages[0].extract_text().replace("\u200b", "").split()
+    )
+    assert ("登录" in letter_text, "纸质" in letter_text) == (channel == "web", channel == "paper")
     sign_in("resident01")
     assert ("纸质" in client.get("/rounds/mine").text) == (channel == "paper")
 
@@ -224,8 +226,8 @@ def test_who_handed_in_paper_is_not_asked_to_vote_again(voting: Story, client, s
     assert said_on(client, f"您的{RECEIVED}") == list(FRONT)
     pages = (*FRONT, own, f"{own}/recorded", f"{own}/vote")
     assert said_on(client, "纸质选票已经交来", pages) == list(pages[3:])
-    for words in ("改投", "重新投", "再投一次"):
-        assert said_on(client, words, pages) == []
+    for phrase in ("改投", "重新投", "再投一次"):
+        assert said_on(client, phrase, pages) == []
 
 
 def test_a_ballot_is_still_recorded_where_too_few_voted(voting: Story, sees) -> None:
@@ -247,12 +249,12 @@ def test_a_past_year_does_not_say_that_no_cycle_is_under_way(story: Story, sees)
 
 def test_the_notice_to_object_to_is_that_of_todays_station(story: Story, client) -> None:
     story.open_cycle()
-    (one,) = story.advance({"长者饭堂": 60_000})
+    (proposal,) = story.advance({"长者饭堂": 60_000})
     story.disclose("D1", [story.propose("夜间照明", 45_000)])
     page = client.get("/c/FT-LH").text
     assert "拟交付投票的提案" in page
     offered = re.search(r'href="/notices/([^"]+)"[^>]*>查看公示<', page)
-    assert offered[1] == notices.newest(one.id, "D2")[0].code
+    assert offered[1] == notices.newest(proposal.id, "D2")[0].code
 
 
 def test_where_the_council_resolves_nobody_is_called_to_a_booth_or_sent_a_code(
@@ -290,10 +292,10 @@ def test_a_round_without_a_ballot_chooses_nothing_whatever_turnout_is_asked(stor
     assert story.close().state == "open"
     round_ = story.close()
     assert (round_.state, round_.resolve_by, round_.ballots) == ("reconciled", "council", None)
-    said = {entry.kind: entry for entry in notices.entries_of(round_.ref)}
+    entries = {entry.kind: entry for entry in notices.entries_of(round_.ref)}
     for kind in ("round.extended", "round.too_few"):
-        words = b"".join(part.body for part in notices.parts(said[kind])).decode()
-        assert ("没有人投票" in words, "规定比例" in words) == (True, False)
+        text = b"".join(part.body for part in notices.parts(entries[kind])).decode()
+        assert ("没有人投票" in text, "规定比例" in text) == (True, False)
 
 
 @pytest.mark.parametrize(("resolve_by", "offered"), [("council", False), ("residents", True)])
@@ -306,9 +308,9 @@ def test_grounds_for_voiding_fit_who_resolves(
     sign_in("council01")
     page = client.get(own).text
     assert 'value="list"' in page
-    assert {f'value="{one}"' in page for one in ("roll", "channel", "secrecy", "difference", "key")} == {
-        offered
-    }
+    assert {
+        f'value="{ground}"' in page for ground in ("roll", "channel", "secrecy", "difference", "key")
+    } == {offered}
 
 
 def test_a_public_result_is_not_described_as_being_counted(voting: Story, client) -> None:

@@ -26,52 +26,56 @@ pytestmark = [pytest.mark.each_database, pytest.mark.integration]
 def uphold(story: Story, notice: Notice, against, outcome: str, answer: str = "属实。", who="resident02"):
     """The statements of the decision."""
     with begin_write() as now:
-        made = objections.file_objection(story.actor(who), notice, objections.Said(against, "不合规定"), now)
+        objection = objections.file_objection(
+            story.actor(who), notice, objections.Said(against, "不合规定"), now
+        )
     by = next(
-        one for one in map(story.actor, ("officer", "officer2", "district")) if one.id == made.handler_id
+        officer
+        for officer in map(story.actor, ("officer", "officer2", "district"))
+        if officer.id == objection.handler_id
     )
     with begin_write() as now:
-        deciding.acknowledge(by, made, now)
+        deciding.acknowledge(by, objection, now)
     with counted() as statements, begin_write() as now:
-        deciding.decide(by, made, outcome, answer, now)
+        deciding.decide(by, objection, outcome, answer, now)
     return statements
 
 
 def sheets(kind: str) -> dict[str, list[str]]:
     posted = db.session.scalars(select(Notice).where(Notice.kind == kind).order_by(Notice.id))
-    return {one.code[11:]: [line.code[-3:] for line in notices.subjects(one.id)] for one in posted}
+    return {notice.code[11:]: [line.code[-3:] for line in notices.subjects(notice.id)] for notice in posted}
 
 
 def parts(notice: Notice) -> dict[str, bytes]:
-    return {one.name: one.body for one in notices.parts(notices.entry_of(notice))}
+    return {part.name: part.body for part in notices.parts(notices.entry_of(notice))}
 
 
 def three(story: Story):
     story.open_cycle()
-    made = [story.propose(title, 10_000) for title in "甲乙丙"]
-    return made, story.disclose("D1", made)
+    created = [story.propose(title, 10_000) for title in "甲乙丙"]
+    return created, story.disclose("D1", created)
 
 
 @pytest.mark.parametrize(("outcome", "words"), [("fact", "公示内容有误"), ("procedure", "公示程序有误")])
 def test_what_stood_on_one_sheet_stands_on_one_again(story: Story, client, outcome: str, words: str) -> None:
-    made, first = three(story)
+    created, first = three(story)
     uphold(story, first, None, outcome)
     assert sheets("D1") == {"D1": ["001", "002", "003"], "D1.2": ["001", "002", "003"]}
-    second, _ = notices.newest(made[0].id, "D1")
+    second, _ = notices.newest(created[0].id, "D1")
     assert notices.entry_of(second).supersedes == first.log_index
     facts = json.loads(parts(second)["facts"])
-    assert [one["proposal"] for one in facts["proposals"]] == [one.code for one in made]
+    assert [item["proposal"] for item in facts["proposals"]] == [proposal.code for proposal in created]
     correction = facts["correction"] and parts(second)[facts["correction"]["part"]].decode()
     assert correction == ("属实。" if outcome == "fact" else None)
     assert f"3件提案的{words}" in client.get(f"/notices/{second.code}").text
-    story.wait_for("D1", made)
+    story.wait_for("D1", created)
     story.pass_days(1)
-    assert {one.state for one in made} == {"deliberating"}
+    assert {proposal.state for proposal in created} == {"deliberating"}
 
 
 def test_what_was_corrected_before_is_corrected_where_it_stands_now(story: Story) -> None:
-    made, first = three(story)
-    uphold(story, first, made[1].ref, "fact", "乙的位置写错了。")
+    created, first = three(story)
+    uphold(story, first, created[1].ref, "fact", "乙的位置写错了。")
     uphold(story, first, None, "fact", "估价都少了一位。", who="resident03")
     assert sheets("D1") == {
         "D1": ["001", "002", "003"],
@@ -90,8 +94,8 @@ def test_what_was_corrected_before_is_corrected_where_it_stands_now(story: Story
 def test_ten_times_the_proposals_take_few_statements_more(story: Story, outcome: str) -> None:
     _, first = three(story)
     more = [story.propose(f"项目{n}", 10_000) for n in range(30)]
-    taken = [uphold(story, one, None, outcome) for one in (first, story.disclose("D1", more))]
-    few, many = (sum("INSERT INTO journal" not in said for said in each) for each in taken)
+    taken = [uphold(story, notice, None, outcome) for notice in (first, story.disclose("D1", more))]
+    few, many = (sum("INSERT INTO journal" not in statement for statement in each) for each in taken)
     assert many <= few + 5
 
 
@@ -101,7 +105,7 @@ def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) 
     round_ = voting.adopt()
     first = queries.notice_of(round_.id)
     statements = uphold(voting, first, round_.ref, "fact")
-    assert not [one for one in statements if "FROM cast_vote_record" in one]
+    assert not [statement for statement in statements if "FROM cast_vote_record" in statement]
     was, now = parts(first), parts(queries.notice_of(round_.id))
     assert was.pop("facts") != now.pop("facts")
     assert now.pop("said-1").decode() == "属实。"
@@ -110,10 +114,10 @@ def test_a_corrected_result_has_its_files_without_counting_again(voting: Story) 
 
 
 def test_within_a_run_of_entries_the_log_is_whole_for_whoever_asks(story: Story) -> None:
-    made, _ = three(story)
+    created, _ = three(story)
     with begin_write() as now, disclosing.many():
-        where = {"place_id": made[0].place_id, "path": made[0].path, "at": now}
-        entries = [disclosing.disclose("proposal.moved", build_message("公开"), **where) for _ in made]
+        where = {"place_id": created[0].place_id, "path": created[0].path, "at": now}
+        entries = [disclosing.disclose("proposal.moved", build_message("公开"), **where) for _ in created]
         log = disclosing.current_log()
         assert log.size == entries[-1].index + 1
         within = disclosing.root(log)

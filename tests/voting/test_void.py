@@ -36,7 +36,7 @@ def test_an_objection_to_a_void_rounds_result_leaves_the_next_round_alone(voting
     voids.uphold(voting, second)
     voting.pass_days(1)
     assert second.state == "upheld"
-    assert [one.state for one in queries.of_cycle(voting.cycle.id)] == ["void", "adopted"]
+    assert [round_.state for round_ in queries.of_cycle(voting.cycle.id)] == ["void", "adopted"]
 
 
 def void_after_approval(story: Story, conditions_of_rival: bool = True) -> list[str]:
@@ -61,18 +61,18 @@ def test_what_was_approved_stays_and_keeps_its_group_off_the_next_ballot(story: 
     a, b, c = codes = void_after_approval(story)
     story.pass_days(1)
     assert (story.round.number, story.codes) == (2, [c])
-    assert [proposals.by_code(one).state for one in codes] == ["approved", "not_funded", "on_ballot"]
-    told = sees("resident01", "/letters")
-    assert [f"“{title}”会重新交由" in told for title in ("长者饭堂", "夜间照明", "健身角")] == [
+    assert [proposals.by_code(code).state for code in codes] == ["approved", "not_funded", "on_ballot"]
+    inbox_text = sees("resident01", "/letters")
+    assert [f"“{title}”会重新交由" in inbox_text for title in ("长者饭堂", "夜间照明", "健身角")] == [
         False,
         False,
         True,
     ]
-    assert "“夜间照明”不参加重新表决" in told
+    assert "“夜间照明”不参加重新表决" in inbox_text
     assert "有关提案会重新投票" in sees("resident01", "/rounds/FT-LH-2026-R1")
     assert "所以它不参加重新表决" in sees("resident01", f"/proposals/{b}")
     entries = notices.entries_of(queries.round_or_404("FT-LH-2026-R1").ref)
-    voided = next(one for one in entries if one.kind == "round.voided")
+    voided = next(entry for entry in entries if entry.kind == "round.voided")
     assert any("已经审定或者顺延的提案不变" in part.body.decode() for part in notices.parts(voided))
     story.to(voids.adopted(story, [[c]] * 20).gate_unconfirmed_at)
     voids.approve(story, c)
@@ -93,14 +93,16 @@ def test_nor_does_one_of_that_group_come_on_it_another_way(story: Story, sees, s
     assert (story.round.number, story.codes, proposals.by_code(b).state) == (2, [c], ends)
     assert "“夜间照明”不参加重新表决" in sees("resident01", "/letters")
     assert "和它互斥的提案已经立项" in sees("resident01", f"/proposals/{b}")
-    told = producing.dataset(story.founded.place(), 2026).of("proposal.moved")
+    moves = producing.dataset(story.founded.place(), 2026).of("proposal.moved")
     was = "advanced" if step == "advance" else "on_ballot"
-    assert [(one.facts["was"], one.facts["became"]) for one in told if one.about == b][-1:] == [(was, ends)]
+    assert [(move.facts["was"], move.facts["became"]) for move in moves if move.about == b][-1:] == [
+        (was, ends)
+    ]
 
 
 def test_nor_does_it_wait_for_ever_where_an_earlier_release_put_back_nothing_else(story: Story, sees) -> None:
     story.open_cycle()
-    a, b = (one.code for one in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000}))
+    a, b = (proposal.code for proposal in story.advance({"长者饭堂": 60_000, "夜间照明": 45_000}))
     with begin_write() as now:
         group_actions.make(story.actor("moderator"), story.cycle, "同一块地", [a, b], now)
     story.freeze()
@@ -131,7 +133,7 @@ def test_voters_are_told_of_a_void_and_never_that_their_ballot_counts(voting: St
     for address in ("/recorded", "/vote"):
         page = sees("resident02", own + address)
         assert "这一轮的选票都不算数" in page
-        assert not [words for words in ("已记录", "投票成功", "已经截止") if words in page]
+        assert not [phrase for phrase in ("已记录", "投票成功", "已经截止") if phrase in page]
     refused = client.post(f"{own}/ballot", data={"choices": a})
     assert (refused.status_code, "都不算数" in refused.text, "仍然有效" in refused.text) == (409, True, False)
 
@@ -177,18 +179,18 @@ def test_the_cycles_page_follows_the_second_round(voting: Story, sees) -> None:
 
 def test_and_goes_back_to_deliberating_when_the_councils_vote_is_void(story: Story, sees) -> None:
     story.open_cycle()
-    (one,) = story.advance({"长者饭堂": 60_000})
-    voids.uphold(story, voids.object_to(story, notices.newest(one.id, "D2")[0]))
+    (proposal,) = story.advance({"长者饭堂": 60_000})
+    voids.uphold(story, voids.object_to(story, notices.newest(proposal.id, "D2")[0]))
     story.pass_days(14)
     assert "正在商量" in sees("resident02", "/c/FT-LH/2026")
 
 
 def test_a_void_that_puts_nothing_back_promises_no_vote(voting: Story, sees) -> None:
     notice = voids.adopted(voting, [[code] for code in voting.codes for _ in range(7)])
-    one, other = voids.object_to(voting, notice), voids.object_to(voting, notice, "", "resident03")
-    voids.uphold(voting, one, "substance")
+    first, other = voids.object_to(voting, notice), voids.object_to(voting, notice, "", "resident03")
+    voids.uphold(voting, first, "substance")
     voids.uphold(voting, other)
     page = sees("resident02", f"/rounds/{voting.round.code}")
     assert ("这一轮已经作废" in page, "会重新投票" in page) == (True, False)
-    [voided] = [one for one in notices.entries_of(voting.round.ref) if one.kind == "round.voided"]
+    [voided] = [entry for entry in notices.entries_of(voting.round.ref) if entry.kind == "round.voided"]
     assert "没有提案回到待投票状态" in voided.sentence

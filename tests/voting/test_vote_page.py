@@ -71,8 +71,8 @@ def test_a_filter_that_makes_no_sense_filters_nothing() -> None:
 def test_the_order_stays_while_the_ballot_is_filled_in_and_is_drawn_anew_otherwise() -> None:
     drawn = ballot_list.order("", LINES, Random(4))
     assert ballot_list.order(ballot_list.order_said(drawn), LINES, Random(5)) == drawn
-    for said in ("1 2", "1 2 2", "1 2 9", "x y z"):
-        assert {line.code for line in ballot_list.order(said, LINES, Random(1))} == {
+    for invalid in ("1 2", "1 2 2", "1 2 9", "x y z"):
+        assert {line.code for line in ballot_list.order(invalid, LINES, Random(1))} == {
             "R-001",
             "R-002",
             "R-003",

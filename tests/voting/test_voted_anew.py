@@ -121,10 +121,10 @@ def test_a_second_objection_to_the_old_notice_reaches_the_text_but_not_the_new_v
 def test_the_correction_of_a_void_vote_lets_nothing_go(inside, clock, founded):
     story = Story(inside, clock, founded).begin()
     visits, proposal = Objecting(story), story.advanced()
-    made = [
+    objections = [
         visits.objects(who, newest(proposal, "D2"), proposal.code) for who in ("resident02", "resident03")
     ]
-    for at, outcome in zip(made, ("fact", "procedure"), strict=True):
+    for at, outcome in zip(objections, ("fact", "procedure"), strict=True):
         visits.decides(visits.takes_up(at), outcome)
     visits.days(30)
     correction, listed = notices.newest(proposal.id, "D2")

@@ -48,7 +48,7 @@ def test_its_files_and_explanations_are_gone_until_an_appeal_is_upheld(voting: S
     for gone in (*RECORDS, "result/1"):
         assert "已经依法遮盖" in pages.sees("", f"{own}/{gone}", 410)
     page, links = pages.sees("", f"{own}/result"), pages.opens("", f"{own}/result").html
-    assert [one for one in (*RECORDS, "result.json") if f"{own}/{one}" in links] == ["result.json"]
+    assert [name for name in (*RECORDS, "result.json") if f"{own}/{name}" in links] == ["result.json"]
     assert ("（已遮盖）" in page, "计票方法" in page, "为保护投票秘密" in page) == (True, False, False)
     assert "已经依法遮盖" in pages.sees("", f"{own}/find")
     pages.sees("", f"{own}/result.json")

@@ -35,26 +35,28 @@ def test_an_address_has_two_spellings(read: str, sent: str) -> None:
 
 
 def served_at(app: Flask, settings: Settings, clock: ManualClock, address: str) -> Flask:
-    told = from_environment({"MICRO_PROJECTS_HOME": str(settings.home), "MICRO_PROJECTS_BASE_URL": address})
-    return create_app(replace(settings, base_url=told.base_url), clock)
+    configured = from_environment(
+        {"MICRO_PROJECTS_HOME": str(settings.home), "MICRO_PROJECTS_BASE_URL": address}
+    )
+    return create_app(replace(settings, base_url=configured.base_url), clock)
 
 
 @pytest.mark.parametrize("address", [CHINESE, "http://[::1]:8000", "https://Projects.Example.cn"])
 def test_pages_answer_under_the_name_that_browsers_send(
     app: Flask, settings: Settings, clock: ManualClock, address: str
 ) -> None:
-    made = served_at(app, settings, clock, address)
-    sent = made.extensions["settings"].base_url
-    assert made.test_client().get("/healthz", base_url=sent).status_code == 200
-    assert made.test_client().get("/healthz", base_url="https://elsewhere.cn").status_code == 400
+    served = served_at(app, settings, clock, address)
+    sent = served.extensions["settings"].base_url
+    assert served.test_client().get("/healthz", base_url=sent).status_code == 200
+    assert served.test_client().get("/healthz", base_url="https://elsewhere.cn").status_code == 400
 
 
 def test_paper_has_the_name_that_people_type(app: Flask, settings: Settings, clock: ManualClock) -> None:
-    made = served_at(app, settings, clock, CHINESE)
-    proof = Proof(made.extensions["settings"].base_url, "QH", 7, bytes(32), 9, bytes(32), bytes(32))
+    served = served_at(app, settings, clock, CHINESE)
+    proof = Proof(served.extensions["settings"].base_url, "QH", 7, bytes(32), 9, bytes(32), bytes(32))
     assert proof.short_address == f"{CHINESE}/v/QH/7"
     assert proof.address.isascii()
-    with made.test_request_context():
+    with served.test_request_context():
         assert CHINESE[8:] in printing._said(clock.now())["way"]
 
 
@@ -73,9 +75,12 @@ def test_production_is_https_only(tmp_path: object) -> None:
 
 @pytest.mark.parametrize("more", ["/projects", "/?from=city", "/#top"])
 def test_an_address_below_which_no_page_lies_is_named(tmp_path: object, more: str) -> None:
-    told = {"MICRO_PROJECTS_HOME": str(tmp_path), "MICRO_PROJECTS_BASE_URL": f"https://example.cn{more}"}
+    environment = {
+        "MICRO_PROJECTS_HOME": str(tmp_path),
+        "MICRO_PROJECTS_BASE_URL": f"https://example.cn{more}",
+    }
     with pytest.raises(WrongSetting, match=r"BASE_URL.*nothing after the host"):
-        from_environment(told)
+        from_environment(environment)
 
 
 @pytest.mark.founded
@@ -83,9 +88,9 @@ def test_an_address_below_which_no_page_lies_is_named(tmp_path: object, more: st
 def test_https_is_believed_whether_proxies_replace_the_scheme_or_add_theirs(
     app: Flask, settings: Settings, clock: ManualClock, proxies: int, scheme: str
 ) -> None:
-    made = create_app(replace(settings, base_url="https://example.cn", trusted_proxies=proxies), clock)
+    served = create_app(replace(settings, base_url="https://example.cn", trusted_proxies=proxies), clock)
     as_nginx = {"X-Forwarded-For": "192.0.2.1, 192.0.2.2", "X-Forwarded-Proto": scheme}
-    answer = made.test_client().get(
+    answer = served.test_client().get(
         "/open-data/catalog.jsonld", base_url="http://example.cn", headers=as_nginx
     )
     assert answer.json["@id"] == "https://example.cn/open-data/catalog.jsonld"

@@ -112,9 +112,9 @@ def test_an_expired_form_of_our_own_page(app: Flask, client: Client) -> None:
 
 
 def test_who_is_signed_in_no_more_gets_it_back_before_signing_in(app: Flask, client: Client) -> None:
-    told = sent_from(app, client, text=WRITTEN)
-    assert (told.status_code, SHOWN in told.text) == (400, True)
-    assert f'class="button" href="/sign-in?next={ASKS}"' in told.text
+    response = sent_from(app, client, text=WRITTEN)
+    assert (response.status_code, SHOWN in response.text) == (400, True)
+    assert f'class="button" href="/sign-in?next={ASKS}"' in response.text
     assert sent_from(app, client, category="care").location == f"/sign-in?next={ASKS}&unsent=1"
 
 
@@ -144,7 +144,7 @@ def test_signing_out_counts_when_the_sign_in_had_run_out(app: Flask, client: Cli
 def test_signing_out_leaves_nothing_that_tells_one_browser_from_another(app: Flask, client: Client) -> None:
     def left_with(browser: Client) -> list[str]:
         cookies = browser.post("/sign-out").headers.getlist("Set-Cookie")
-        return [one.partition(";")[0] for one in cookies if one.startswith("left=")]
+        return [cookie.partition(";")[0] for cookie in cookies if cookie.startswith("left=")]
 
     first = left_with(client)
     assert first == left_with(app.test_client())

@@ -29,11 +29,11 @@ def no_waiting(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture
 def all_taken() -> Iterator[list[Seated]]:
     held = [Seated(_pieces()) for _ in range(SEATS)]
-    for one in held:
-        one.sit()
+    for stream in held:
+        stream.sit()
     yield held
-    for one in held:
-        one.close()
+    for stream in held:
+        stream.close()
 
 
 def _pieces() -> Generator[bytes, None, None]:
@@ -60,11 +60,11 @@ def _free() -> bool:
 
 def test_a_seat_is_given_back_however_it_ends(all_taken: list[Seated]) -> None:
     assert not _free()
-    one = all_taken[0]
-    assert list(one) == [b"first", b"last"]  # read to its end
+    stream = all_taken[0]
+    assert list(stream) == [b"first", b"last"]  # read to its end
     assert _free()
-    one.close()
-    one.close()  # once is enough: no seat more than there are
+    stream.close()
+    stream.close()  # once is enough: no seat more than there are
     again = Seated(_pieces())
     again.sit()
     next(again)

@@ -93,8 +93,8 @@ def test_only_what_was_done_counts_and_is_forgotten_in_time(inside: Flask, clock
 def test_a_busy_days_forms_and_tries_go_a_few_with_each_new_one(inside: Flask, clock: ManualClock) -> None:
     def left() -> list[int | None]:
         return [
-            db.session.scalar(sa.select(sa.func.count()).select_from(one))
-            for one in (SentForm, SignInAttempt)
+            db.session.scalar(sa.select(sa.func.count()).select_from(model))
+            for model in (SentForm, SignInAttempt)
         ]
 
     with begin_write() as now:

@@ -36,5 +36,5 @@ def test_the_first_number_is_dialled(written, url):
 
 
 def test_a_rounded_headline_says_so():
-    said = [format_rough_money(Money(fen), lang="zh") for fen in (365_550_28, 200_000_00, 40_50)]
-    assert said == ["约36.56万元", "20万元", "40.50元"]
+    formatted = [format_rough_money(Money(fen), lang="zh") for fen in (365_550_28, 200_000_00, 40_50)]
+    assert formatted == ["约36.56万元", "20万元", "40.50元"]

@@ -51,8 +51,8 @@ ORDINARY = document(
 
 
 def test_the_same_bytes_twice_and_in_another_process() -> None:
-    made = typeset("document", ORDINARY, dated=AT)
-    assert typeset("document", ORDINARY, dated=AT) == made
+    pdf = typeset("document", ORDINARY, dated=AT)
+    assert typeset("document", ORDINARY, dated=AT) == pdf
     code = (
         "import sys, json, hashlib, datetime; from micro_projects.web.pdf.render import typeset; "
         "data = json.load(sys.stdin); "
@@ -60,7 +60,7 @@ def test_the_same_bytes_twice_and_in_another_process() -> None:
         "print(hashlib.sha256(typeset('document', data, dated=at)).hexdigest())"
     )
     environment = {**os.environ, "TZ": "America/Lima", "LC_ALL": "C"}
-    told = subprocess.run(
+    result = subprocess.run(
         [sys.executable, "-c", code],
         input=json.dumps(ORDINARY),
         capture_output=True,
@@ -68,8 +68,8 @@ def test_the_same_bytes_twice_and_in_another_process() -> None:
         check=True,
         env=environment,
     )
-    assert told.stdout.strip() == hashlib.sha256(made).hexdigest()
-    assert typeset("document", {**ORDINARY, "title": "别的"}, dated=AT) != made
+    assert result.stdout.strip() == hashlib.sha256(pdf).hexdigest()
+    assert typeset("document", {**ORDINARY, "title": "别的"}, dated=AT) != pdf
 
 
 def test_everything_is_there_in_reading_order() -> None:
@@ -170,10 +170,14 @@ def test_a_very_long_word_stays_on_the_page() -> None:
 
 
 def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() -> None:
-    firm, receipt, salt = "91440300DEM000003A", "5TYZ-8ZFM-DRA1-CGKT-W1EP-EJ2H-2PNR-EE0R", "1b2666aa" * 4
+    credit_code, receipt, salt = (
+        "91440300DEM000003A",
+        "5TYZ-8ZFM-DRA1-CGKT-W1EP-EJ2H-2PNR-EE0R",
+        "1b2666aa" * 4,
+    )
     row = [
         "福田坊适老改造有限公司",
-        firm,
+        credit_code,
         "¥24,924.00",
         35,
         "含全部材料、人工、运输和一年质保。",
@@ -191,19 +195,19 @@ def test_a_code_too_wide_for_its_column_covers_no_amount_and_stays_in_order() ->
     amount = shown.index("¥")
     assert max(box[2] for box in boxes[shown.index("9") : shown.index("A") + 1]) < boxes[amount][0]
     assert max(box[2] for box in boxes) < page.get_width() - 50
-    assert all(code in read(pdf) for code in (firm, receipt, salt))
+    assert all(code in read(pdf) for code in (credit_code, receipt, salt))
 
 
 def test_a_table_with_too_many_columns_for_the_page_says_each_value_with_its_label() -> None:
-    said = {"表决的事情": "同意提案《三号楼前坡道加装扶手和防滑条》交付居民表决。"}
-    said |= {f"第{n}种表决人数": str(n) for n in range(1, 10)}
-    table = documents.table("表决结果", [(label, "text") for label in said], [list(said.values())] * 7)
+    values = {"表决的事情": "同意提案《三号楼前坡道加装扶手和防滑条》交付居民表决。"}
+    values |= {f"第{n}种表决人数": str(n) for n in range(1, 10)}
+    table = documents.table("表决结果", [(label, "text") for label in values], [list(values.values())] * 7)
     table_of_few = documents.table(
-        "", [(label, "text") for label in list(said)[:3]], [list(said.values())[:3]]
+        "", [(label, "text") for label in list(values)[:3]], [list(values.values())[:3]]
     )
     pdf = typeset("document", document(table), dated=AT)
     assert pages(pdf) == 1
-    assert read(pdf).count("".join(f"{label}：{value}" for label, value in said.items())) == 7
+    assert read(pdf).count("".join(f"{label}：{value}" for label, value in values.items())) == 7
     assert "：" not in read(typeset("document", document(table_of_few), dated=AT))
 
 
@@ -228,13 +232,13 @@ def test_any_text_at_all_can_be_printed(texts: list[str]) -> None:
         documents.table(texts[0], [(texts[-1], "text")], [[t] for t in texts]),
         documents.signatures(texts),
     ]
-    made = typeset("document", document(*pieces, title=texts[-1]), dated=AT)
-    assert made.startswith(b"%PDF-1.7")
+    pdf = typeset("document", document(*pieces, title=texts[-1]), dated=AT)
+    assert pdf.startswith(b"%PDF-1.7")
 
 
 def test_fonts_are_inside_as_subsets_and_the_file_keeps_its_promises() -> None:
-    made = typeset("document", ORDINARY, dated=AT)
-    reader = pypdf.PdfReader(BytesIO(made))
+    pdf = typeset("document", ORDINARY, dated=AT)
+    reader = pypdf.PdfReader(BytesIO(pdf))
     fonts = [font.get_object() for font in reader.pages[0]["/Resources"]["/Font"].values()]  # type: ignore[index]
     assert fonts
     for font in fonts:
@@ -254,7 +258,7 @@ def test_fonts_are_inside_as_subsets_and_the_file_keeps_its_promises() -> None:
     assert reader.trailer["/Root"]["/Lang"] == "zh-CN"  # type: ignore[index]
     assert reader.metadata is not None
     assert reader.metadata.title == "会议纪要"
-    assert len(made) < 60_000
+    assert len(pdf) < 60_000
 
 
 def test_a_little_too_much_is_set_smaller_and_far_too_much_is_not() -> None:

@@ -46,10 +46,10 @@ def story(inside, clock, founded) -> Story:
 
 def told_then_done(visits: Visits, who: str, old, end: str, **typed):
     """The old page's press is refused in words; the page that says so does it."""
-    told = visits.presses(who, old, end, 409, **typed)
-    assert TOLD in told.text
-    assert "请修改以下内容" not in told.text
-    return visits.presses(who, told, end, **typed)
+    conflict_page = visits.presses(who, old, end, 409, **typed)
+    assert TOLD in conflict_page.text
+    assert "请修改以下内容" not in conflict_page.text
+    return visits.presses(who, conflict_page, end, **typed)
 
 
 @pytest.mark.each_database
@@ -63,11 +63,11 @@ def test_nobody_signs_minutes_that_were_corrected_while_they_read(inside, clock,
     with begin_write() as now:
         minutes_actions.suggest(council.member(3), council.session, 1, "会议晚开了五分钟。", now)
         minutes_actions.decide_suggestion(council.moderator, council.session, 1, True, "", now)
-    told = visits.presses("moderator", old, "/sign", 409)
-    assert TOLD in told.text
-    assert "五分钟" in told.text
+    conflict_page = visits.presses("moderator", old, "/sign", 409)
+    assert TOLD in conflict_page.text
+    assert "五分钟" in conflict_page.text
     assert not any(line.at for line in sessions.sign_lines(council.session.id))
-    visits.presses("moderator", told, "/sign")
+    visits.presses("moderator", conflict_page, "/sign")
     assert [line.part for line in sessions.sign_lines(council.session.id) if line.at] == ["chair"]
 
 
@@ -131,13 +131,13 @@ def test_nobody_seconds_what_was_written_anew_since_they_read_it(story, visits) 
 def test_nor_does_a_worker_enter_a_second_for_it(story, visits) -> None:
     proposal = story.submitted()
     people = (story.as_(f"resident{n}").person_id for n in (11, 12, 13))
-    one, other, third = (proposals.entry_of(person, proposal.place_id).code for person in people)
+    first, other, third = (proposals.entry_of(person, proposal.place_id).code for person in people)
     asked = visits.opens("worker1", f"/proposals/{proposal.code}/second-for")
     served = visits.opens("worker1", f"/c/FT-LH/counter/{other}")
     name = persons.secret(story.as_("resident13").person_id, "name")
     sheet = visits.presses("worker1", f"/c/FT-LH/counter/seconds/{proposal.code}", proposal.code, names=name)
     corrected(story, proposal, title="把花园改成停车位")
-    told_then_done(visits, "worker1", asked, "/second-for", resident=one)
+    told_then_done(visits, "worker1", asked, "/second-for", resident=first)
     told_then_done(visits, "worker1", served, "/second")
     told_then_done(visits, "worker1", sheet, proposal.code, enter="1", entry=third)
     db.session.expire_all()
@@ -159,10 +159,10 @@ def test_what_is_submitted_is_what_was_shown_and_so_is_what_is_seconded_there(st
     assert TOLD in visits.presses("resident09", old, "/second", 409).text
     visits.presses("resident09", f"{at}/submit", "/second")
     visits.presses("resident09", f"{at}/edit", "/edit", title="另一个标签页里写的", go_on="1")
-    told = visits.presses("resident09", old, "/submit", 409)
-    assert TOLD in told.text
-    assert "另一个标签页里写的" in told.text
-    assert visits.presses("resident09", told, "/submit").path.endswith("/receipt")
+    conflict_page = visits.presses("resident09", old, "/submit", 409)
+    assert TOLD in conflict_page.text
+    assert "另一个标签页里写的" in conflict_page.text
+    assert visits.presses("resident09", conflict_page, "/submit").path.endswith("/receipt")
 
 
 def test_a_program_that_names_no_page_means_what_is_there(story, visits) -> None:
@@ -195,21 +195,21 @@ def test_nor_when_a_phone_sends_it_days_later(inside, clock, founded, visits) ->
     works = Watched(inside, clock, founded)
     works.begin()
     works.drawn().registered().procuring().quoted().awarded().contracted().executing().delivered(1)
-    one, other = works.seated()[:2]
+    first, other = works.seated()[:2]
     at = f"/supervise/{works.code}/milestones/1"
 
     def sent(page):
         entry = {"key": "0123456789abcdef" * 2, "written_at": int(clock.now().timestamp()), "passed": "yes"}
         photo = {"photo": (BytesIO(picture()), "a.jpg"), "alt": "装好的座椅"}
         data = {SHOWN: page.form("/inspect").values[SHOWN], **entry, **photo}
-        return visits.browser(one).post(at, data=data, headers={"Accept": "application/problem+json"})
+        return visits.browser(first).post(at, data=data, headers={"Accept": "application/problem+json"})
 
-    old = visits.opens(one, at)
+    old = visits.opens(first, at)
     handed_in_again(works, other)
     late = sent(old)
     assert (late.status_code, late.json["title"]) == (409, CHANGED.why)
     assert projects.milestone(works.project.id, 1).state == "delivered"
-    assert sent(visits.opens(one, at)).json["url"]
+    assert sent(visits.opens(first, at)).json["url"]
     assert projects.milestone(works.project.id, 1).state == "inspected"
 
 

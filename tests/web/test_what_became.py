@@ -34,9 +34,9 @@ def test_the_page_after_an_act(inside: Flask) -> None:
         assert "什么也没有改动" in page(inside, RuntimeError())
         with begin_write():
             pass
-        said = page(inside, RuntimeError())
-        assert "已经保存" in said
-        assert "什么也没有改动" not in said
+        html = page(inside, RuntimeError())
+        assert "已经保存" in html
+        assert "什么也没有改动" not in html
     with inside.test_request_context("/"):
         assert "什么也没有改动" in page(inside, RuntimeError())
         assert "还不知道这一步有没有办成" in page(inside, LOST)

@@ -19,8 +19,8 @@ def list_commands(group, prefix=""):
         if isinstance(command, click.Group):
             yield from list_commands(command, f"{prefix}{name} ")
         else:
-            options = [one for one in command.params if isinstance(one, click.Option)]
-            yield prefix + name, {flag for one in options for flag in one.opts}
+            options = [option for option in command.params if isinstance(option, click.Option)]
+            yield prefix + name, {flag for option in options for flag in option.opts}
 
 
 def test_every_command_and_option_is_documented():

@@ -32,7 +32,9 @@ def leads_on(view: Any, depth: int, seen: set[Any]) -> bool:
     modules = {n.id for n in ast.walk(tree) if isinstance(n, ast.Name)}
     if names & {"redirect", "leave_for"} or any(map(_goes_on, ast.walk(tree))):
         return True
-    return depth > 0 and any(leads_on(one, depth - 1, seen) for one in _called(view, names, parts, modules))
+    return depth > 0 and any(
+        leads_on(function, depth - 1, seen) for function in _called(view, names, parts, modules)
+    )
 
 
 def _goes_on(node: ast.AST) -> bool:
@@ -48,8 +50,12 @@ def _called(view: Any, names: set[str], parts: set[str], modules: set[str]) -> l
     for module in (known[name] for name in modules if inspect.ismodule(known.get(name))):
         every = [getattr(module, name, None) for name in parts]
         found += [
-            one for one in every if inspect.isfunction(one) and one.__module__.endswith(("views", "pages"))
+            function
+            for function in every
+            if inspect.isfunction(function) and function.__module__.endswith(("views", "pages"))
         ]
     return [
-        one for one in found if one.__module__.startswith("micro_projects") and ".web." not in one.__module__
+        function
+        for function in found
+        if function.__module__.startswith("micro_projects") and ".web." not in function.__module__
     ]

@@ -57,7 +57,7 @@ def test_people_of_one_kind_share_a_statement_and_nothing_of_their_own(inside):
 
     def asked(person, role, path, home):
         actor = Actor(person, "", (Holding(role, 1, path),), (OnRoll(1, home, path),))
-        return [bool(one) for one in db.session.execute(*theirs(actor)).one()]
+        return [bool(value) for value in db.session.execute(*theirs(actor)).one()]
 
     assert asked(1, "worker", "A/", 7) == [True, True, True]
     assert asked(2, "worker", "A/C/", 8) == [False, False, False]
@@ -86,14 +86,22 @@ def test_every_instant_is_bound_as_one(inside):
     """A parameter has the type of what it is compared with. Without one, SQLite would get local time for UTC."""
     code = built_once(select).__code__
     modules = [module for name, module in list(sys.modules.items()) if name.startswith("micro_projects.")]
-    functions = {one for module in modules for one in vars(module).values() if type(one) is FunctionType}
+    functions = {
+        value for module in modules for value in vars(module).values() if type(value) is FunctionType
+    }
     anybody = {"actor": Actor(1, "", (Holding("worker", 1, "A/"),), (OnRoll(1, 1, "A/"),)), "below": ["A/"]}
     seen, untyped = 0, set()
-    for build in (one for one in functions if one.__code__ is code):
+    for build in (function for function in functions if function.__code__ is code):
         takes = signature(build).parameters
-        instants = {name for name, one in takes.items() if one.annotation in ("datetime", "datetime | None")}
+        instants = {
+            name
+            for name, parameter in takes.items()
+            if parameter.annotation in ("datetime", "datetime | None")
+        }
         if instants and all(
-            one.annotation == "bool" for one in takes.values() if one.kind is one.KEYWORD_ONLY
+            parameter.annotation == "bool"
+            for parameter in takes.values()
+            if parameter.kind is parameter.KEYWORD_ONLY
         ):
             statement, _ = build(**{name: anybody.get(name, True) for name in takes})
             for bound, name in statement.compile(db.engine).bind_names.items():
@@ -108,22 +116,22 @@ def at_once(work, threads=8):
     """What each of several threads gets that begin together, and that Python turns between as often as it can."""
     together, usual = Barrier(threads), sys.getswitchinterval()
 
-    def one(_):
+    def run(_):
         together.wait()
         return work()
 
     sys.setswitchinterval(1e-6)
     try:
         with ThreadPoolExecutor(threads) as pool:
-            return list(pool.map(one, range(threads)))
+            return list(pool.map(run, range(threads)))
     finally:
         sys.setswitchinterval(usual)
 
 
 def test_threads_that_name_a_part_for_the_first_time_together_mean_one_row():
     for number in range(60):
-        made = at_once(partial(get_alias, Proposal, f"first named {number}"))
-        assert all(one is get_alias(Proposal, f"first named {number}") for one in made)
+        aliases = at_once(partial(get_alias, Proposal, f"first named {number}"))
+        assert all(alias is get_alias(Proposal, f"first named {number}") for alias in aliases)
 
 
 def test_threads_that_use_an_alias_for_the_first_time_together_get_its_columns_not_the_tables():
@@ -132,16 +140,16 @@ def test_threads_that_use_an_alias_for_the_first_time_together_get_its_columns_n
     for _ in range(60):
         alias = Proposal.__table__.alias("other")
         own = alias.c[last.name]
-        assert all(one is own for one in at_once(partial(alias.corresponding_column, last)))
+        assert all(column is own for column in at_once(partial(alias.corresponding_column, last)))
 
 
 def test_a_statement_that_is_narrowed_while_another_thread_first_asks_it_stays_another_one(inside):
     """Wherever Python may turn to the other thread: after each call of a built-in function."""
-    one = select(literal(1).label("n")).subquery()
-    nothing = one.c.n > 1
+    subquery = select(literal(1).label("n")).subquery()
+    nothing = subquery.c.n > 1
 
     def narrowed_and_whole(turn):
-        query, _ = built_once(lambda: select(one.c.n))()
+        query, _ = built_once(lambda: select(subquery.c.n))()
         calls = count()
 
         def other(frame, event, called):

@@ -67,7 +67,7 @@ def test_whoever_holds_every_office_finds_nothing_on_any_page(app: Flask, founde
     client.inspect = False
     found, walked = [], 0
     searched = [f"/search?q={secret}" for secret in SECRETS]
-    for path in [*(one.path for one in addresses(app) if one.path), *searched]:
+    for path in [*(address.path for address in addresses(app) if address.path), *searched]:
         answer = client.get(path)
         walked += answer.status_code == 200
         if told(answer.data) and not path.startswith("/search"):

@@ -14,8 +14,8 @@ def read_lock(name):
 
 
 def test_the_wheel_admits_the_locked_versions_and_later_fixes():
-    declared = [Requirement(one) for one in ProjectMetadata(str(ROOT), PluginManager()).core.dependencies]
-    ranges = {one.name: one.specifier for one in declared}
+    declared = [Requirement(line) for line in ProjectMetadata(str(ROOT), PluginManager()).core.dependencies]
+    ranges = {requirement.name: requirement.specifier for requirement in declared}
     locked = [(name, version) for name, version in read_lock("run.txt") if name in ranges]
     assert {name for name, _ in locked} == set(ranges)
     for name, version in locked:

@@ -57,46 +57,48 @@ def objects(node: Any, key: str = "") -> Iterator[tuple[str, dict[str, Any]]]:
         yield key, node
         for word, inner in node.items():
             if word in ("properties", "$defs"):
-                for name, one in inner.items():
-                    yield from objects(one, name if word == "properties" else "")
+                for name, subschema in inner.items():
+                    yield from objects(subschema, name if word == "properties" else "")
             elif word in ("items", "oneOf", "anyOf", "additionalProperties"):
                 yield from objects(inner, key)
 
 
 @pytest.mark.parametrize("code", [*CODES, *FORMS])
 def test_a_schema_is_sound_closed_and_speaks_both_languages(code: str) -> None:
-    made = schema(code)
-    jsonschema_rs.meta.validate(made)
-    assert made["$id"] == f"urn:micro-projects:schema:{code}"
-    for _key, one in objects(made):
-        if "properties" in one:
-            assert one.get("additionalProperties") is False, one.get("title")
-            assert set(one.get("required", ())) <= set(one["properties"])
+    root = schema(code)
+    jsonschema_rs.meta.validate(root)
+    assert root["$id"] == f"urn:micro-projects:schema:{code}"
+    for _key, subschema in objects(root):
+        if "properties" in subschema:
+            assert subschema.get("additionalProperties") is False, subschema.get("title")
+            assert set(subschema.get("required", ())) <= set(subschema["properties"])
             unnamed = [
-                name for name, inner in one["properties"].items() if name != "part" and "title" not in inner
+                name
+                for name, inner in subschema["properties"].items()
+                if name != "part" and "title" not in inner
             ]
             assert not unnamed
-        for text in (one.get("title"), one.get("description")):
+        for text in (subschema.get("title"), subschema.get("description")):
             if isinstance(text, str):
                 assert re.search("[\u4e00-\u9fff].* / .*[A-Za-z]", text), text
 
 
 def test_each_key_and_code_has_a_word_on_the_pages() -> None:
     silent = set()
-    words = Codes()
+    labels = Codes()
     for module in modules("disclosures"):
         for key, table in getattr(module, "CODES", {}).items():
-            words.register(key, table)
+            labels.register(key, table)
     for code in CODES:
-        made = schema(code)
-        for key, one in objects(made):
+        root = schema(code)
+        for key, subschema in objects(root):
             silent |= {
-                f"{code}: {name}" for name in one.get("properties", ()) if name not in {*LABELS, "part"}
+                f"{code}: {name}" for name in subschema.get("properties", ()) if name not in {*LABELS, "part"}
             }
-            choices = one.get("oneOf", [])
+            choices = subschema.get("oneOf", [])
             codes = [c["const"] for c in choices if isinstance(c, dict) and isinstance(c.get("const"), str)]
-            codes += [c for c in one.get("enum", ()) if isinstance(c, str)]
-            silent |= {f"{code}: {key}={one}" for one in codes if not words.word(key, one, code)}
+            codes += [c for c in subschema.get("enum", ()) if isinstance(c, str)]
+            silent |= {f"{code}: {key}={value}" for value in codes if not labels.word(key, value, code)}
         if code == "notice.C1":
             silent = {
                 line for line in silent if "notice.C1: " not in line or "=" in line
@@ -120,28 +122,28 @@ def test_the_schemas_know_every_field_of_a_proposal() -> None:
 
 def test_each_kind_is_written_where_it_is_made() -> None:
     """By its code, or by the first word of one that is put together (``f"money.{act}"``)."""
-    said = set()
+    strings = set()
     for path in files(".py", under=("micro_projects",)):
         if path.name != "disclosures.py":
             for node in nodes(path):
                 if isinstance(node, ast.Constant) and isinstance(node.value, str):
-                    said.add(node.value)
-    first = {word for word in said if re.fullmatch(r"[a-z]+\.", word)}
+                    strings.add(node.value)
+    first = {word for word in strings if re.fullmatch(r"[a-z]+\.", word)}
     silent = [
         c
         for c in CODES
-        if c not in said and not (c.partition(".")[0] + "." in first and c.partition(".")[2] in said)
+        if c not in strings and not (c.partition(".")[0] + "." in first and c.partition(".")[2] in strings)
     ]
     assert not silent
 
 
 def test_each_step_is_disclosed_by_itself_or_by_another_kind() -> None:
-    for machine, told in ((PROPOSAL, proposal_steps), (PROJECT, project_steps)):
-        stepped = proposal_steps.STEPPED if told is proposal_steps else project_steps.MOVED
+    for machine, module in ((PROPOSAL, proposal_steps), (PROJECT, project_steps)):
+        stepped = proposal_steps.STEPPED if module is proposal_steps else project_steps.MOVED
         acts = {step.act for step in machine.steps}
-        assert acts == set(stepped) | set(told.TOLD_BY)
-        assert not set(stepped) & set(told.TOLD_BY)
-        assert set(told.TOLD_BY.values()) <= set(CODES)
+        assert acts == set(stepped) | set(module.TOLD_BY)
+        assert not set(stepped) & set(module.TOLD_BY)
+        assert set(module.TOLD_BY.values()) <= set(CODES)
 
 
 def test_a_schema_refuses_what_it_does_not_know() -> None:
@@ -153,8 +155,8 @@ def test_a_schema_refuses_what_it_does_not_know() -> None:
 
 
 def test_the_pages_in_docs_never_take_the_english_of_a_button() -> None:
-    said = disclosures.english()
-    assert (said["更正"], said["不同意"]) == ("Correction", "Disagree")
+    translations = disclosures.english()
+    assert (translations["更正"], translations["不同意"]) == ("Correction", "Disagree")
 
 
 @pytest.mark.parametrize("kind", ["committee.set", "partner.signed"])

@@ -39,9 +39,9 @@ def test_no_english_page_reads_a_places_chinese_name(app: Flask) -> None:
             answer = client.get(path)
             if answer.status_code == 200 and answer.mimetype == "text/html":
                 seen += 1
-                if said := re.findall(f".{{0,40}}{MARK}.{{0,12}}", answer.text):
-                    found[path] = said[:4]
+                if matches := re.findall(f".{{0,40}}{MARK}.{{0,12}}", answer.text):
+                    found[path] = matches[:4]
             if answer.status_code != 403 and path not in OWN:
                 break
     assert seen > 150
-    assert found == {}, "\n".join(f"{path} {said}" for path, said in found.items())
+    assert found == {}, "\n".join(f"{path} {matches}" for path, matches in found.items())

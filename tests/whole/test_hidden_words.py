@@ -30,25 +30,25 @@ LEADS = re.compile(r'href="(/disclosures/[^/]+/(\d+)/withhold\?part=([^"]+))"')
 
 def hide_all(founded):
     """What was said, by its words; all of it reported and hidden."""
-    told = {}
-    for n, words in enumerate(db.session.scalars(select(Contribution)).all()):
-        said = review_queries.said(words.kind, words.said_id)
-        told[said.text] = words.kind, said.url
-        if queries.hidden(words.kind, [words.said_id]):
+    hidden = {}
+    for n, contribution in enumerate(db.session.scalars(select(Contribution)).all()):
+        content = review_queries.said(contribution.kind, contribution.said_id)
+        hidden[content.text] = contribution.kind, content.url
+        if queries.hidden(contribution.kind, [contribution.said_id]):
             continue
         with begin_write() as now:
             reporter = founded.actor(f"resident{51 + n % 10}", now)
-            if reporter.id == said.author_id:
+            if reporter.id == content.author_id:
                 reporter = founded.actor("resident49", now)
             review = review_queries.by_id(
-                review_actions.report(reporter, words, "personal", "有电话", now).review_id
+                review_actions.report(reporter, contribution, "personal", "有电话", now).review_id
             )
             offices = (
                 founded.actor(login, now) for login in ("moderator", "moderator2", "affairs", "officer")
             )
-            by = next(one for one in offices if review_actions.may_decide(one, review, now))
+            by = next(official for official in offices if review_actions.may_decide(official, review, now))
             review_actions.decide(by, review, True, "personal", "写了别人的电话。", now)
-    return told
+    return hidden
 
 
 def unpacked(body):
@@ -60,9 +60,11 @@ def unpacked(body):
 
 def test_the_sub_district_is_led_to_each_place_where_the_log_quotes_them(app, founded, client):
     with app.app_context():
-        told = [words.encode() for words in hide_all(founded) if words]
+        hidden = [text.encode() for text in hide_all(founded) if text]
         parts = db.session.execute(select(ContentPart.index, ContentPart.name, ContentPart.body)).all()
-        quoted = {(index, name) for index, name, body in parts if body and any(one in body for one in told)}
+        quoted = {
+            (index, name) for index, name, body in parts if body and any(text in body for text in hidden)
+        }
         officer = founded.actor("officer", app.extensions["clock"].now()).id
         pages = db.session.scalars(
             select(Letter.url).where(Letter.person_id == officer, Letter.msgid == QUOTED)
@@ -78,16 +80,16 @@ def test_the_sub_district_is_led_to_each_place_where_the_log_quotes_them(app, fo
 
 def test_whoever_holds_every_office_finds_them_nowhere(app, founded):
     with app.app_context():
-        told = hide_all(founded)
+        hidden = hide_all(founded)
         with begin_write() as now:
             person, since = founded.actor("resident50", now).id, now.astimezone(ZONE).date()
             for role in ROLES:
                 people_actions.add_role_holding(CLOCK_ACTOR, founded.district, person, role, since, None, now)
         logged = b"".join(db.session.scalars(select(ContentPart.body).where(ContentPart.body.is_not(None))))
-        about = {url.split("#")[0].split("/")[2] for _, url in told.values()}
+        about = {url.split("#")[0].split("/")[2] for _, url in hidden.values()}
         codes = db.session.scalars(select(SubjectRow.code).where(SubjectRow.code.in_(about))).all()
-    assert {kind for kind, _ in told.values()} == set(KINDS)
-    paths = {one.path for one in addresses(app) if one.path} | {url for _, url in told.values()}
+    assert {kind for kind, _ in hidden.values()} == set(KINDS)
+    paths = {address.path for address in addresses(app) if address.path} | {url for _, url in hidden.values()}
     paths |= {
         rule.build({"code": code})[1]
         for rule in app.url_map.iter_rules()
@@ -100,8 +102,6 @@ def test_whoever_holds_every_office_finds_them_nowhere(app, founded):
     found = []
     for path in sorted(paths):
         body = unpacked(client.get(path).data)
-        found += [
-            (path, kind, words) for words, (kind, _) in told.items() if words and words.encode() in body
-        ]
+        found += [(path, kind, text) for text, (kind, _) in hidden.items() if text and text.encode() in body]
     # What a notice quoted before stands in the signed log, and leaves it by a redaction only.
-    assert [one for one in found if not (one[0].startswith("/evidence/") and one[2].encode() in logged)] == []
+    assert [hit for hit in found if not (hit[0].startswith("/evidence/") and hit[2].encode() in logged)] == []

@@ -30,7 +30,9 @@ def plan(work: Callable[[], object]) -> str:
     work()
     event.remove(db.engine, "before_cursor_execute", hear)
     assert asked
-    return "".join(f"{row[-1]}\n" for one in asked for row in db.session.connection().exec_driver_sql(*one))
+    return "".join(
+        f"{row[-1]}\n" for query in asked for row in db.session.connection().exec_driver_sql(*query)
+    )
 
 
 def test_the_clock_asks_no_project_that_is_over_for_its_evaluation(clock):

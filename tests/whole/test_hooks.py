@@ -9,15 +9,17 @@ from support.code import ROOT
 
 def test_every_declaration_is_documented_and_implemented(app):
     declared = [
-        one
+        hook
         for module in registry.modules("hookspecs")
-        for one in vars(module).values()
-        if isinstance(one, Declaration)
+        for hook in vars(module).values()
+        if isinstance(hook, Declaration)
     ]
-    assert {one.hook for module in registry.modules("hooks") for one in module.BINDINGS} <= set(declared)
-    assert len({one.name for one in declared}) == len(declared)
-    assert [one.name for one in declared if not one.__doc__] == []
-    assert {one.name for one in declared if not one.functions} == {"proposal_refused", "result_adopted"}
+    assert {binding.hook for module in registry.modules("hooks") for binding in module.BINDINGS} <= set(
+        declared
+    )
+    assert len({hook.name for hook in declared}) == len(declared)
+    assert [hook.name for hook in declared if not hook.__doc__] == []
+    assert {hook.name for hook in declared if not hook.functions} == {"proposal_refused", "result_adopted"}
 
 
 def test_the_examples_in_the_guide_are_in_the_files_they_name():

@@ -17,9 +17,9 @@ def test_macros_are_given_the_context_exactly_where_they_name_something_of_it(ap
     def needs(name):
         parsed = environment.parse((ROOT / "templates" / name).read_text())
         done_once = [
-            one
-            for one in parsed.body
-            if not isinstance(one, nodes.Macro | nodes.Import | nodes.FromImport | nodes.Output)
+            node
+            for node in parsed.body
+            if not isinstance(node, nodes.Macro | nodes.Import | nodes.FromImport | nodes.Output)
         ]
         inner = meta.find_referenced_templates(parsed)
         return bool(done_once or meta.find_undeclared_variables(parsed) or any(map(needs, inner)))

@@ -28,20 +28,22 @@ def commands(group: click.Group, before: str = "") -> Iterator[tuple[str, set[st
         if isinstance(command, click.Group):
             yield from commands(command, f"{before}{name} ")
         else:
-            flags = {flag for one in command.params if isinstance(one, click.Option) for flag in one.opts}
+            flags = {
+                flag for option in command.params if isinstance(option, click.Option) for flag in option.opts
+            }
             yield before + name, flags
 
 
 def test_every_command_and_flag_is_promised() -> None:
     promised: dict[str, set[str]] = {}
     for named, flags in re.findall(r"^\| (`.*?) \| (.*?) ?\|$", section("Commands"), re.M):
-        for one in re.findall(r"`([^`]+)`", named):
-            name = " ".join(word for word in one.split() if not word.isupper())
+        for usage in re.findall(r"`([^`]+)`", named):
+            name = " ".join(word for word in usage.split() if not word.isupper())
             promised[name] = {flag.split()[0] for flag in re.findall(r"`([^`]+)`", flags)}
-    there = dict(commands(attach()))
-    assert set(promised) == set(there)
-    for name in set(there) - TAKEN_ON:
-        assert promised[name] == there[name], name
+    actual = dict(commands(attach()))
+    assert set(promised) == set(actual)
+    for name in set(actual) - TAKEN_ON:
+        assert promised[name] == actual[name], name
 
 
 def test_every_setting_is_promised() -> None:

@@ -44,17 +44,17 @@ def test_supplements_begin_as_the_guards_expect_and_notices_in_full_do_not() -> 
     supplements = [*SUPPLEMENT.values(), *SUPPLEMENT_OF_SEVERAL.values()]
     results = [RESULT, IN_HOUSEHOLDS[RESULT], RESULT_COUNCIL, RESULT_WITH_OFFICE]
     every = [*supplements, D1_TEXT, D2_TEXT, D2_WITHOUT_VOTE, *results]
-    assert [one for one in every if one.startswith(SUPPLEMENT_BEGINS)] == supplements
+    assert [message for message in every if message.startswith(SUPPLEMENT_BEGINS)] == supplements
 
 
 def test_of_the_reasons_offered_for_leaving_the_roll_one_says_died_in_either_language(inside: Flask) -> None:
-    assert [one for one in REASONS if DIED.fullmatch(one)] == ["去世"]
-    assert [one for one in REASONS if DIED.fullmatch(in_english(one))] == ["去世"]
+    assert [reason for reason in REASONS if DIED.fullmatch(reason)] == ["去世"]
+    assert [reason for reason in REASONS if DIED.fullmatch(in_english(reason))] == ["去世"]
 
 
 def test_what_is_told_apart_after_translation_differs_in_english_too(inside: Flask) -> None:
     voted = {front.VOTED.what, front.HOUSEHOLD_VOTED.what}
-    others = {one.what for one in vars(front).values() if isinstance(one, front.Offer)} - voted
+    others = {offer.what for offer in vars(front).values() if isinstance(offer, front.Offer)} - voted
     assert not set(map(in_english, voted)) & set(map(in_english, others))
     assert in_english(pack_table.DEFAULT) != in_english(pack_table.GUIDANCE)
 

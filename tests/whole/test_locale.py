@@ -30,7 +30,7 @@ voter_id;vote
 
 def as_the_machine_has_it(call: ast.Call) -> bool:
     name, given = getattr(call.func, "attr", ""), len(call.args)
-    modes = [one.value for one in call.args if isinstance(one, ast.Constant)]
+    modes = [argument.value for argument in call.args if isinstance(argument, ast.Constant)]
     opens = (name, given) in (("open", 1), ("fdopen", 2)) and modes in (["r"], ["a"], ["w"], ["x"])
     as_text = opens or (name, given) in (("read_text", 0), ("write_text", 1))
     return as_text and "encoding" not in {word.arg for word in call.keywords}
@@ -63,12 +63,12 @@ def test_the_database_lies_in_a_home_of_any_name_or_the_name_is_refused(tmp_path
 def test_a_command_says_what_gbk_has_no_sign_for(tmp_path: Path) -> None:
     (tmp_path / "round.pb").write_text(ROUND, encoding="utf-8")
 
-    def said(encoding: str, *more: str) -> str:
+    def run_tally(encoding: str, *more: str) -> str:
         command = [Path(sys.executable).with_name("micro-projects"), "tally", tmp_path / "round.pb", *more]
         environment = os.environ | {"PYTHONIOENCODING": encoding}
         return subprocess.run(command, env=environment, capture_output=True, check=True).stdout.decode(
             encoding
         )
 
-    assert "\\ud842\\udfb7祥楼的路灯" in said("gbk")
-    assert json.loads(said("gbk", "--json")) == json.loads(said("utf-8", "--json"))
+    assert "\\ud842\\udfb7祥楼的路灯" in run_tally("gbk")
+    assert json.loads(run_tally("gbk", "--json")) == json.loads(run_tally("utf-8", "--json"))

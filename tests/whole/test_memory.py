@@ -19,12 +19,19 @@ LARGE = ("numpy", "openpyxl", "pypinyin", "rjieba")
 
 def test_a_start_loads_no_library_that_few_pages_need(tmp_path):
     starting = "import sys; from micro_projects.app import create_app; create_app(); print(*sys.modules)"
-    told = {name: value for name, value in os.environ.items() if not name.startswith("MICRO_PROJECTS_")}
-    told["MICRO_PROJECTS_HOME"] = str(tmp_path)
-    said = subprocess.run(
-        [sys.executable, "-c", starting], cwd=ROOT, env=told, capture_output=True, check=True, text=True
+    environment = {
+        name: value for name, value in os.environ.items() if not name.startswith("MICRO_PROJECTS_")
+    }
+    environment["MICRO_PROJECTS_HOME"] = str(tmp_path)
+    result = subprocess.run(
+        [sys.executable, "-c", starting],
+        cwd=ROOT,
+        env=environment,
+        capture_output=True,
+        check=True,
+        text=True,
     )
-    assert {"flask", "alembic", "typst", *LARGE} & set(said.stdout.split()) == {"flask"}
+    assert {"flask", "alembic", "typst", *LARGE} & set(result.stdout.split()) == {"flask"}
 
 
 CHECKING = """
@@ -39,20 +46,20 @@ def test_the_page_that_checks_reads_one_file_of_english():
     read = subprocess.run(
         [sys.executable, "-c", CHECKING], cwd=ROOT, capture_output=True, check=True, text=True
     )
-    assert [Path(one).name for one in read.stdout.splitlines()] == ["check.po"]
+    assert [Path(line).name for line in read.stdout.splitlines()] == ["check.po"]
 
 
 def test_that_file_has_all_the_words_of_the_page_that_checks():
-    assert printed.words("en", script=False) == {key: in_english(said) for key, said in WORDS.items()}
+    assert printed.words("en", script=False) == {key: in_english(message) for key, message in WORDS.items()}
 
 
 def test_a_program_that_runs_command_after_command_keeps_nothing_of_them(environment, monkeypatch):
     for name, value in environment.items():
         monkeypatch.setenv(name, value)
-    made = []
+    references = []
     for _ in range(4):  # the first may have modules to load
         with main.application() as app:
-            made.append(weakref.ref(app))
+            references.append(weakref.ref(app))
             db.engine.dispose()
     gc.collect()
-    assert made[2]() is None
+    assert references[2]() is None

@@ -45,9 +45,9 @@ def imported(tree: ast.Module) -> dict[str, str]:
     found = {}
     for node in ast.walk(tree):
         if isinstance(node, ast.Import | ast.ImportFrom):
-            for one in node.names:
-                module = getattr(node, "module", None) or one.name
-                found[(one.asname or one.name).split(".")[0]] = module.split(".")[0]
+            for alias in node.names:
+                module = getattr(node, "module", None) or alias.name
+                found[(alias.asname or alias.name).split(".")[0]] = module.split(".")[0]
     return found
 
 
@@ -65,8 +65,8 @@ def replaced(tree: ast.Module) -> Iterator[str]:
     """What is patched or assigned and may be a function of ours; a patch of what is not imported may be."""
     source = imported(tree)
     for node in ast.walk(tree):
-        said = ast.unparse(node) if isinstance(node, ast.Import | ast.ImportFrom) else ""
-        if "unittest" in said and "mock" in said:
+        import_line = ast.unparse(node) if isinstance(node, ast.Import | ast.ImportFrom) else ""
+        if "unittest" in import_line and "mock" in import_line:
             yield "unittest.mock"
         elif isinstance(node, ast.Attribute | ast.Subscript) and not isinstance(node.ctx, ast.Load):
             if source.get(root(node)) in OURS and not root(node).isupper() and "." in ast.unparse(node):

@@ -14,7 +14,7 @@ from micro_projects.verification.verifying import shipping
 def others_parse(every: int) -> Iterator[None]:
     """As another thread may whenever garbage is looked for, which is after `every` new objects."""
 
-    def parse(phase: str, told: object) -> None:
+    def parse(phase: str, info: object) -> None:
         ast.parse("1")
 
     usual = gc.get_threshold()

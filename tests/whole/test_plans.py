@@ -120,12 +120,16 @@ ASKED = {
 
 
 def plan_of(work):
-    asked = []
-    event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
+    statements = []
+    event.listen(db.engine, "before_cursor_execute", lambda *event_args: statements.append(event_args[2:4]))
     work()
     ask = db.session.connection().exec_driver_sql
-    questions = [one for one in asked if one[0].startswith(("SELECT", "WITH"))]
-    plan = [row[3] for question, told in questions for row in ask(f"EXPLAIN QUERY PLAN {question}", told)]
+    selects = [executed for executed in statements if executed[0].startswith(("SELECT", "WITH"))]
+    plan = [
+        row[3]
+        for statement, parameters in selects
+        for row in ask(f"EXPLAIN QUERY PLAN {statement}", parameters)
+    ]
     assert plan
     return plan
 
@@ -168,14 +172,14 @@ def steps(plan):
 @pytest.mark.postgres
 def test_postgresql_finds_who_shares_a_ballot_by_an_index(inside):
     """Asked in the act that takes each paper ballot."""
-    asked = []
-    event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
+    statements = []
+    event.listen(db.engine, "before_cursor_execute", lambda *event_args: statements.append(event_args[2:4]))
     households.people_of(1, [1])
-    (question, told), ask = asked[-1], db.session.connection().exec_driver_sql
-    for way in ("seqscan", "hashjoin", "mergejoin"):  # as it plans once the roll is long
-        ask(f"SET LOCAL enable_{way} = off")
-    [whole] = ask(f"EXPLAIN (FORMAT JSON) {question}", told).scalar_one()
-    of_roll = [step for step in steps(whole["Plan"]) if step.get("Relation Name") == "roll_entry"]
+    (statement, parameters), ask = statements[-1], db.session.connection().exec_driver_sql
+    for method in ("seqscan", "hashjoin", "mergejoin"):  # as it plans once the roll is long
+        ask(f"SET LOCAL enable_{method} = off")
+    [explanation] = ask(f"EXPLAIN (FORMAT JSON) {statement}", parameters).scalar_one()
+    of_roll = [step for step in steps(explanation["Plan"]) if step.get("Relation Name") == "roll_entry"]
     assert of_roll
     assert [step["Node Type"] for step in of_roll if not {"Index Cond", "Recheck Cond"} & step.keys()] == []
 
@@ -198,8 +202,10 @@ def a_round_after_the_last_look(earlier):
 @pytest.mark.postgres
 def test_postgresql_expects_a_new_round_to_be_like_the_others(inside):
     ask = a_round_after_the_last_look(3)
-    [whole] = ask("EXPLAIN (FORMAT JSON) SELECT * FROM round_voter WHERE round_id = %s", (NEW,)).scalar_one()
-    assert VOTERS / 2 < whole["Plan"]["Plan Rows"] < VOTERS * 2
+    [explanation] = ask(
+        "EXPLAIN (FORMAT JSON) SELECT * FROM round_voter WHERE round_id = %s", (NEW,)
+    ).scalar_one()
+    assert VOTERS / 2 < explanation["Plan"]["Plan Rows"] < VOTERS * 2
 
 
 WHO_VOTED = {
@@ -213,12 +219,12 @@ WHO_VOTED = {
 @pytest.mark.postgres
 @pytest.mark.parametrize("what", WHO_VOTED)
 def test_a_mark_is_found_by_its_voter_though_postgresql_knows_of_one_round_only(inside, what):
-    ask, asked = a_round_after_the_last_look(1), []
-    event.listen(db.engine, "before_cursor_execute", lambda *said: asked.append(said[2:4]))
+    ask, statements = a_round_after_the_last_look(1), []
+    event.listen(db.engine, "before_cursor_execute", lambda *event_args: statements.append(event_args[2:4]))
     WHO_VOTED[what]()
-    question, told = asked[-1]
-    [whole] = ask(f"EXPLAIN (FORMAT JSON) {question}", told).scalar_one()
-    of_marks = [step for step in steps(whole["Plan"]) if step.get("Relation Name") == "roll_mark"]
-    assert [step for step in steps(whole["Plan"]) if step.get("Join Type") == "Anti"] == []
+    statement, parameters = statements[-1]
+    [explanation] = ask(f"EXPLAIN (FORMAT JSON) {statement}", parameters).scalar_one()
+    of_marks = [step for step in steps(explanation["Plan"]) if step.get("Relation Name") == "roll_mark"]
+    assert [step for step in steps(explanation["Plan"]) if step.get("Join Type") == "Anti"] == []
     assert of_marks
     assert all("entry_id" in step.get("Index Cond", "") for step in of_marks)

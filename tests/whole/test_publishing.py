@@ -74,9 +74,11 @@ def imported(tree: ast.Module) -> dict[str, tuple[str, str]]:
     found = {}
     for node in tree.body:
         if isinstance(node, ast.ImportFrom) and node.module:
-            for one in node.names:
-                whole = f"{node.module}.{one.name}"
-                found[one.asname or one.name] = (whole, "") if whole in modules() else (node.module, one.name)
+            for alias in node.names:
+                dotted = f"{node.module}.{alias.name}"
+                found[alias.asname or alias.name] = (
+                    (dotted, "") if dotted in modules() else (node.module, alias.name)
+                )
     return found
 
 
@@ -95,11 +97,13 @@ def graph() -> dict[tuple[str, str], set[tuple[str, str]]]:
 def _named(
     node: ast.FunctionDef, module: str, known: dict[str, tuple[str, str]]
 ) -> Iterator[tuple[str, str]]:
-    for one in ast.walk(node):
-        if isinstance(one, ast.Name):
-            yield known.get(one.id, (module, one.id))
-        elif isinstance(one, ast.Attribute) and isinstance(one.value, ast.Name) and one.value.id in known:
-            yield known[one.value.id][0], one.attr
+    for child in ast.walk(node):
+        if isinstance(child, ast.Name):
+            yield known.get(child.id, (module, child.id))
+        elif (
+            isinstance(child, ast.Attribute) and isinstance(child.value, ast.Name) and child.value.id in known
+        ):
+            yield known[child.value.id][0], child.attr
 
 
 @lru_cache
@@ -133,15 +137,15 @@ def views_within(transaction: str) -> set[str]:
 def _opens(node: ast.FunctionDef, transaction: str) -> bool:
     """Whether it is opened here, or handed to what opens it; `handle_form` opens `begin_write` when it is told nothing."""
     return any(
-        (isinstance(one, ast.Name) and one.id == transaction and isinstance(one.ctx, ast.Load))
+        (isinstance(child, ast.Name) and child.id == transaction and isinstance(child.ctx, ast.Load))
         or (
             transaction == "begin_write"
-            and isinstance(one, ast.Call)
-            and isinstance(one.func, ast.Name)
-            and one.func.id == "handle_form"
-            and not any(keyword.arg == "within" for keyword in one.keywords)
+            and isinstance(child, ast.Call)
+            and isinstance(child.func, ast.Name)
+            and child.func.id == "handle_form"
+            and not any(keyword.arg == "within" for keyword in child.keywords)
         )
-        for one in ast.walk(node)
+        for child in ast.walk(node)
     )
 
 

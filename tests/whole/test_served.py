@@ -31,10 +31,10 @@ def test_every_address_over_http(app, environment, clock, tmp_path) -> None:
             with httpx.Client(base_url=served.address, timeout=PATIENCE) as client:
                 Visitor(client, login).sign_in(PASSWORD)
                 answers = {path: client.get(path) for path in paths}
-            assert not [path for path, one in answers.items() if one.is_server_error], served.log.read_text()[
-                -2000:
-            ]
-            paths = [path for path, one in answers.items() if one.is_client_error]
+            assert not [path for path, response in answers.items() if response.is_server_error], (
+                served.log.read_text()[-2000:]
+            )
+            paths = [path for path, response in answers.items() if response.is_client_error]
         blank = httpx.get(f"{served.address}/start/template.xlsx", timeout=PATIENCE)
     finally:
         served.stop()

@@ -29,10 +29,10 @@ from support import ballot
 def test_a_misspelt_name_is_told_with_the_nearest_and_stops_nothing(tmp_path, caplog, typed, meant):
     home = {"MICRO_PROJECTS_HOME": str(tmp_path), "PORT": "8000", "LANG": "C"}
     assert from_environment(home | {typed: "never-shown"}) == from_environment(home)
-    (said,) = caplog.messages
-    assert said.startswith(f"{typed} is no setting")
-    assert said.endswith(f"MICRO_PROJECTS_{meant}?" if meant else "docs/admin/settings.md")
-    assert "never-shown" not in said
+    (message,) = caplog.messages
+    assert message.startswith(f"{typed} is no setting")
+    assert message.endswith(f"MICRO_PROJECTS_{meant}?" if meant else "docs/admin/settings.md")
+    assert "never-shown" not in message
 
 
 def test_doctor_names_a_misspelt_setting(environment):
@@ -64,11 +64,11 @@ def test_no_address_is_bound_twice(settings, listen, bound):
 
 def test_all_ipv6_addresses_hold_the_loopback_where_the_system_says_so(settings):
     try:
-        with socket.socket(socket.AF_INET6) as one:
-            apart = one.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
+        with socket.socket(socket.AF_INET6) as probe:
+            is_v6_only = probe.getsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY)
     except OSError:
         pytest.skip("this machine has no IPv6")
-    assert supervisor._addresses(replace(settings, listen="::")) == ["127.0.0.1"] * apart + ["[::]"]
+    assert supervisor._addresses(replace(settings, listen="::")) == ["127.0.0.1"] * is_v6_only + ["[::]"]
 
 
 UNREADABLE = (
@@ -101,9 +101,9 @@ def test_so_is_one_to_move_to(environment, url):
 
 def test_a_relative_database_is_the_same_from_every_folder(environment, tmp_path, monkeypatch):
     monkeypatch.setattr(Flask, "auto_find_instance_path", lambda _: str(tmp_path / "instance"))
-    told = environment | {"MICRO_PROJECTS_DATABASE_URL": "sqlite:///data/district.sqlite3"}
+    variables = environment | {"MICRO_PROJECTS_DATABASE_URL": "sqlite:///data/district.sqlite3"}
     monkeypatch.chdir(tmp_path)
-    done = CliRunner().invoke(cli, ["doctor"], env=told)
+    done = CliRunner().invoke(cli, ["doctor"], env=variables)
     assert "run micro-projects init" in done.output
     assert (tmp_path / "instance" / "data" / "district.sqlite3").is_file()
     assert not (tmp_path / "data").exists()

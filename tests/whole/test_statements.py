@@ -26,26 +26,26 @@ def test_a_proposals_page_keeps_it_in_every_state(app: Flask) -> None:
         pages = [(f"/proposals/{row.code}", row.state) for row in db.session.execute(query)]
     client = app.test_client()
     client.get(pages[0][0])  # what is read once for all: the calendar, the map
-    asked = {}
+    counts = {}
     for path, state in pages:
-        with counted() as said:
+        with counted() as statements:
             if client.get(path).status_code == 200:
-                asked[path, state] = len(said)
-    assert {state for _, state in asked} >= {"approved", "not_funded", "screened_out", "not_seconded"}
-    assert not {page: n for page, n in asked.items() if n > VISITOR}
+                counts[path, state] = len(statements)
+    assert {state for _, state in counts} >= {"approved", "not_funded", "screened_out", "not_seconded"}
+    assert not {page: n for page, n in counts.items() if n > VISITOR}
 
 
 def planned_again(database: str, asked: dict[str, tuple]) -> list[str]:
     """Those of the questions that SQLite plans when they come a second time: while it plans, it asks for leave."""
-    leave, again = [], []
+    authorizations, again = [], []
     with closing(sqlite3.connect(database)) as connection:
-        connection.set_authorizer(lambda *what: leave.append(what) or sqlite3.SQLITE_OK)
-        for question in (one for one in asked if one.startswith(("SELECT", "WITH"))):
+        connection.set_authorizer(lambda *what: authorizations.append(what) or sqlite3.SQLITE_OK)
+        for question in (sql for sql in asked if sql.startswith(("SELECT", "WITH"))):
             connection.execute(question, asked[question]).fetchall()
-            assert leave
-            leave.clear()
+            assert authorizations
+            authorizations.clear()
             connection.execute(question, asked[question]).fetchall()
-            again += [question] if leave else []
+            again += [question] if authorizations else []
     return again
 
 
@@ -57,7 +57,9 @@ def listened_to(app: Flask) -> tuple[str, dict[str, tuple]]:
     if planned_again(engine.url.database, usual):
         pytest.skip("this SQLite plans anew for any bound limit or range")
     asked = {}
-    event.listen(engine, "before_cursor_execute", lambda *said: asked.setdefault(said[2], said[3]))
+    event.listen(
+        engine, "before_cursor_execute", lambda *event_args: asked.setdefault(event_args[2], event_args[3])
+    )
     return engine.url.database, asked
 
 

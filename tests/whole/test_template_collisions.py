@@ -49,7 +49,8 @@ def find_collisions(environment, passed):
         direct = [
             base
             for line in parse(name).find_all(nodes.Extends)
-            for base in [one.value for one in line.find_all(nodes.Const) if one.value] or CHOSEN_BY_VIEWS
+            for base in [constant.value for constant in line.find_all(nodes.Const) if constant.value]
+            or CHOSEN_BY_VIEWS
         ]
         return {*direct, *(above for base in direct for above in list_bases(base))}
 
@@ -57,7 +58,9 @@ def find_collisions(environment, passed):
     def list_inputs(name):
         """What a template, with the parts that share its context, reads without defining it."""
         parts = parse(name).find_all((nodes.Include, nodes.Import, nodes.FromImport))
-        shared = [one.template.value for one in parts if one.with_context and hasattr(one.template, "value")]
+        shared = [
+            part.template.value for part in parts if part.with_context and hasattr(part.template, "value")
+        ]
         read = meta.find_undeclared_variables(parse(name)).union(*map(list_inputs, shared))
         return read - dict(find_definitions(parse(name).body)).keys()
 
@@ -81,7 +84,7 @@ def list_view_variables():
     for file in (ROOT / "micro_projects").rglob("*.py"):
         for call in code.nodes(file.relative_to(ROOT)):
             if isinstance(call, ast.Call) and call.args and isinstance(call.args[0], ast.Constant):
-                passed.setdefault(call.args[0].value, set()).update(one.arg for one in call.keywords)
+                passed.setdefault(call.args[0].value, set()).update(keyword.arg for keyword in call.keywords)
     return passed
 
 

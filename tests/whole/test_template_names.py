@@ -26,10 +26,12 @@ def own(template):
 
 def given_by_views():
     every = [
-        one for file in (ROOT / "micro_projects").rglob("*.py") for one in code.nodes(file.relative_to(ROOT))
+        node
+        for file in (ROOT / "micro_projects").rglob("*.py")
+        for node in code.nodes(file.relative_to(ROOT))
     ]
-    keys = (key for one in every if isinstance(one, ast.Dict) for key in one.keys)
-    return {one.arg for one in every if isinstance(one, ast.keyword)} | {
+    keys = (key for node in every if isinstance(node, ast.Dict) for key in node.keys)
+    return {node.arg for node in every if isinstance(node, ast.keyword)} | {
         key.value for key in keys if isinstance(key, ast.Constant)
     }
 

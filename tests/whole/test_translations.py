@@ -121,6 +121,6 @@ def test_missing_entries_can_be_pasted(translations: ModuleType, tmp_path: Path)
 
 @pytest.mark.parametrize(("lang", "said"), [("zh", "核对 核对 核对"), ("en", "Checked Check Check")])
 def test_a_word_is_a_state_here_and_a_button_there(app: Flask, lang: str, said: str) -> None:
-    words = '{{ _("核对") }} {{ pgettext("button", "核对") }} {{ on_a_form }}'
+    template = '{{ _("核对") }} {{ pgettext("button", "核对") }} {{ on_a_form }}'
     with app.test_request_context(headers={"Accept-Language": lang}):
-        assert render_template_string(words, on_a_form=lazy_pgettext("button", "核对")) == said
+        assert render_template_string(template, on_a_form=lazy_pgettext("button", "核对")) == said

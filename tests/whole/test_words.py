@@ -30,9 +30,9 @@ def test_no_file_is_named_for_nothing() -> None:
 
 def test_each_word_means_one_thing() -> None:
     page = (ROOT / "docs" / "reference" / "glossary.md").read_text()
-    words = [word for cell in re.findall(r"^\| (`.+?) \|", page, re.M) for word in re.findall(r"\w+", cell)]
-    assert len(words) > 80
-    assert sorted(words) == sorted(set(words))
+    terms = [word for cell in re.findall(r"^\| (`.+?) \|", page, re.M) for word in re.findall(r"\w+", cell)]
+    assert len(terms) > 80
+    assert sorted(terms) == sorted(set(terms))
 
 
 def test_in_english_the_council_has_sessions() -> None:

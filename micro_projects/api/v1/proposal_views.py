@@ -168,18 +168,18 @@ def submit_proposal(body: dict[str, Any]) -> Any:
     if not form.complete():
         reject_fields(form.errors)
     by, batch, text = get_actor(), _choose_batch(body), form.words()
-    where = Where(read_position(body), body.get("grid", ""))
+    location = Where(read_position(body), body.get("grid", ""))
 
     def submit(at: datetime) -> str:
         """Take the page's steps in one transaction, so that a refusal leaves no draft behind."""
         proposal = actions.draft(by, batch, text, at)
-        alike = similar(batch.place_id, text.title, text.problem, but=proposal.id)
-        if any(one.code not in body["seen"] for one in alike):
-            abort(build_problem(SIMILAR_UNSEEN, similar=Reference(many=True).dump(alike)))
+        similar_proposals = similar(batch.place_id, text.title, text.problem, but=proposal.id)
+        if any(match.code not in body["seen"] for match in similar_proposals):
+            abort(build_problem(SIMILAR_UNSEEN, similar=Reference(many=True).dump(similar_proposals)))
         for photo in load_photos(body["photos"], "photos"):
             add_photo(by, proposal, photo, proposal.title, at)
-        if where != Where():
-            set_point(by, proposal, where, at)
+        if location != Where():
+            set_point(by, proposal, location, at)
         actions.show_similar(by, proposal, at)
         actions.submit(by, proposal, at, may_wait=True)
         return proposal.code

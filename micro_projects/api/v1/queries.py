@@ -91,16 +91,16 @@ def list_batches(query: Query) -> Rows:
     statement = _select_subjects(Cycle, query, Cycle.year, Cycle.batch.label("number"))
     rows = _load_newest(statement.where(Cycle.pack_hash.is_not(None)), query)
     phases = defaultdict(list)
-    of_page = select(Phase).where(Phase.cycle_id.in_([row["id"] for row in rows]))
-    for phase in db.session.scalars(of_page.order_by(Phase.starts_at)):
+    phase_query = select(Phase).where(Phase.cycle_id.in_([row["id"] for row in rows]))
+    for phase in db.session.scalars(phase_query.order_by(Phase.starts_at)):
         phases[phase.cycle_id].append(phase)
     return [row | {"phases": phases[row["id"]]} for row in rows]
 
 
 def list_proposals(query: Query) -> Rows:
     """Return a page of public proposals."""
-    shown = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.version)
-    statement = _select_subjects(Proposal, query, *shown, photos.first(Proposal.id).label("photo"))
+    columns = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.version)
+    statement = _select_subjects(Proposal, query, *columns, photos.first(Proposal.id).label("photo"))
     if "batch" in query:  # a pooled proposal belongs to no batch yet
         statement = statement.where(Proposal.number.is_not(None))
     if query.get("q"):
@@ -123,8 +123,8 @@ def list_agenda(session_id: int) -> Sequence[AgendaItem]:
 
 def list_rounds(query: Query) -> Rows:
     """Return a page of voting rounds."""
-    shown = (Round.number, Round.resolve_by, Round.budget, Round.currency, Round.opens_at, Round.closes_at)
-    return _load_newest(_select_subjects(Round, query, *shown, Round.imported).where(~HALF_IMPORTED), query)
+    columns = (Round.number, Round.resolve_by, Round.budget, Round.currency, Round.opens_at, Round.closes_at)
+    return _load_newest(_select_subjects(Round, query, *columns, Round.imported).where(~HALF_IMPORTED), query)
 
 
 def list_notices(query: Query) -> Rows:
@@ -140,7 +140,7 @@ def list_notices(query: Query) -> Rows:
 def list_projects(query: Query) -> Rows:
     """Return a page of projects by descending code, including those known only from an imported ledger."""
     photo, line = photos.first(Project.proposal_id).label("photo"), ImportedProject
-    own = _select_subjects(
+    native = _select_subjects(
         Project,
         query,
         Project.title,
@@ -156,11 +156,11 @@ def list_projects(query: Query) -> Rows:
         .join_from(line, Place, Place.id == line.place_id)
         .where(line.project_id.is_(None), line.withdrawn_at.is_(None))
     )
-    both = union_all(own, imported).subquery()
-    statement = _filter(select(both), both.c, query)
+    combined = union_all(native, imported).subquery()
+    statement = _filter(select(combined), combined.c, query)
     if "cursor" in query:
-        statement = statement.where(both.c.code < query["cursor"])
-    return _load(statement.order_by(both.c.code.desc()), query)
+        statement = statement.where(combined.c.code < query["cursor"])
+    return _load(statement.order_by(combined.c.code.desc()), query)
 
 
 def load_progress(project_id: int, place_id: int, now: datetime) -> dict[str, Any]:

@@ -79,8 +79,8 @@ def report_in_community(body: dict[str, Any], place: str) -> Any:
             get_actor(), community, form.text.data, at, duty=duty, spot=form.spot(), photo=photo
         ).code
 
-    matter = write_once(report, creates=True)
-    return {"code": matter, "url": build_url("neighbourhood.matter", code=matter)}
+    request_code = write_once(report, creates=True)
+    return {"code": request_code, "url": build_url("neighbourhood.matter", code=request_code)}
 
 
 @v1.post("/projects/<code>/reports")
@@ -99,5 +99,5 @@ def report_on_project(body: dict[str, Any], code: str) -> Any:
             get_actor(), project, form.topic.data, form.text.data, at, photo=load_photo(body)
         ).code
 
-    matter = write_once(report, creates=True)
-    return {"code": matter, "url": build_url("neighbourhood.matter", code=matter)}
+    request_code = write_once(report, creates=True)
+    return {"code": request_code, "url": build_url("neighbourhood.matter", code=request_code)}

@@ -39,7 +39,8 @@ def load_photos(ids: Sequence[str], field: str) -> list[Prepared]:
     """Return the photos with these ids, or abort with an error on `field`."""
     try:
         return [
-            Prepared.again(_build_signer().loads(one, max_age=KEPT_SECONDS)) for one in dict.fromkeys(ids)
+            Prepared.again(_build_signer().loads(upload_id, max_age=KEPT_SECONDS))
+            for upload_id in dict.fromkeys(ids)
         ]
     except BadData:
         reject_fields({field: [_("先前选的文件放得太久，已经不在了；请重新选择。")]})

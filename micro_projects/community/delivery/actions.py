@@ -46,8 +46,8 @@ def choose(by: Actor, channel: str, least: int, address: str, now: datetime, **o
     require(not channel or channel in queries.channels() & rules.CHANNELS.keys(), rules.NO_CHANNEL)
     if channel in ("mail", "wecom") and address:
         others[channel] = address
-    for one, typed in others.items():
-        people.keep_address(by.id, ADDRESSES[one], typed, now)
+    for address_channel, new_address in others.items():
+        people.keep_address(by.id, ADDRESSES[address_channel], new_address, now)
     require(not channel or queries.address(by.id, channel), rules.NO_ADDRESS)
     db.session.merge(DeliveryChoice(person_id=by.id, channel=channel, least=least))
     journal.write_audit_entry(by, "delivery.choose", None, now, channel=channel, least=least)
@@ -98,44 +98,49 @@ def tell_next(announcement: Announcement, now: datetime) -> None:
 
     Account holders get an inbox notification; the others get an outgoing message if they can be reached.
     """
-    people_ = queries.next_entries(announcement, rules.AT_ONCE) if now < announcement.until else []
-    if not people_:
+    entries = queries.next_entries(announcement, rules.AT_ONCE) if now < announcement.until else []
+    if not entries:
         announcement.done = True
         return
-    announcement.after = people_[-1].entry_id
-    left_out = _left_out(announcement, [one.entry_id for one in people_])
-    told = [one for one in people_ if one.entry_id not in left_out]
+    announcement.after = entries[-1].entry_id
+    excluded_ids = _left_out(announcement, [entry.entry_id for entry in entries])
+    recipients = [entry for entry in entries if entry.entry_id not in excluded_ids]
     facts = canonical.load(announcement.facts.encode())
     inbox.put(
-        [one.person_id for one in told if one.has_account],
+        [recipient.person_id for recipient in recipients if recipient.has_account],
         announcement.msgid,
         announcement.facts,
         announcement.url,
         now,
         weight=VOTE,
     )
-    _by_message(announcement, [one.person_id for one in told if not one.has_account], facts, now)
+    _by_message(
+        announcement,
+        [recipient.person_id for recipient in recipients if not recipient.has_account],
+        facts,
+        now,
+    )
 
 
-def _left_out(announcement: Announcement, entries: Sequence[int]) -> Iterable[int]:
+def _left_out(announcement: Announcement, entry_ids: Sequence[int]) -> Iterable[int]:
     """Return those of the roll entry ids that must not get this announcement, such as people who already voted."""
     if not announcement.but:
         return ()
-    return delivery_hooks.find_excluded_recipients(announcement.but, announcement.subject_id, entries)
+    return delivery_hooks.find_excluded_recipients(announcement.but, announcement.subject_id, entry_ids)
 
 
 def _by_message(
-    announcement: Announcement, told: Sequence[int], facts: canonical.Value, now: datetime
+    announcement: Announcement, person_ids: Sequence[int], facts: canonical.Value, now: datetime
 ) -> None:
-    """Queue the announcement for those of the people in `told` who have an address on a configured channel."""
-    reached = reached_by(told, ADDRESSES)
-    if not reached:
+    """Queue the announcement for those of the people in `person_ids` who have an address on a configured channel."""
+    channel_by_person = reached_by(person_ids, ADDRESSES)
+    if not channel_by_person:
         return
     lines: list[canonical.Value] = [{"facts": facts, "msgid": announcement.msgid, "url": announcement.url}]
-    alike = build_dispatch("", "", lines, announcement.until, now)
+    common_values = build_dispatch("", "", lines, announcement.until, now)
     rows = [
-        alike | {"key": f"{announcement.key}-{person_id}", "channel": channel, "person_id": person_id}
-        for person_id, channel in reached.items()
+        common_values | {"key": f"{announcement.key}-{person_id}", "channel": channel, "person_id": person_id}
+        for person_id, channel in channel_by_person.items()
     ]
     db.session.execute(insert(Dispatch), rows)
 
@@ -146,67 +151,84 @@ def send_on(person_id: int, now: datetime, others: Iterable[int] = ()) -> None:
     They are combined into one message and filtered by the person's preferences. For SMS recipients without a
     password, the first `rules.APART` are sent separately.
     """
-    letters = queries.waiting_letters(person_id, *others)
-    theirs: dict[int, list[Letter]] = {}
-    for one in letters:
-        theirs.setdefault(one.person_id, []).append(one)
-    chosen, rows = queries.choices([*theirs]), []
-    followed = pages({one.subject_id for one in letters if one.subject_id})
-    read = as_read([one.id for one in letters if one.subject_id])
-    for channel in sorted({one.channel for one in chosen.values()} & queries.channels()):
+    notifications = queries.waiting_letters(person_id, *others)
+    by_person: dict[int, list[Letter]] = {}
+    for notification in notifications:
+        by_person.setdefault(notification.person_id, []).append(notification)
+    preferences, rows = queries.choices([*by_person]), []
+    subject_urls = pages(
+        {notification.subject_id for notification in notifications if notification.subject_id}
+    )
+    displayed = as_read([notification.id for notification in notifications if notification.subject_id])
+    for channel in sorted({preference.channel for preference in preferences.values()} & queries.channels()):
         addresses = secrets(
-            [person for person in theirs if chosen[person].channel == channel], ADDRESSES[channel]
+            [person for person in by_person if preferences[person].channel == channel], ADDRESSES[channel]
         )
-        wanted = {
-            one: _wanted(theirs[one], chosen[one].least, followed, read)
-            for one in addresses
-            if addresses[one]
+        lines_by_person = {
+            recipient_id: _wanted(
+                by_person[recipient_id], preferences[recipient_id].least, subject_urls, displayed
+            )
+            for recipient_id in addresses
+            if addresses[recipient_id]
         }
-        apart = without_password([one for one in wanted if channel == "sms" and len(wanted[one]) > 1])
-        for person, lines in wanted.items():
-            key = f"{person}-{max(one.id for one in theirs[person])}"
-            alone = rules.APART if person in apart else 0
-            messages = {f"{key}.{n}": [line] for n, line in enumerate(lines[:alone])} | {key: lines[alone:]}
+        passwordless_ids = without_password(
+            [
+                recipient_id
+                for recipient_id in lines_by_person
+                if channel == "sms" and len(lines_by_person[recipient_id]) > 1
+            ]
+        )
+        for person, lines in lines_by_person.items():
+            key = f"{person}-{max(notification.id for notification in by_person[person])}"
+            separate_count = rules.APART if person in passwordless_ids else 0
+            messages = {f"{key}.{index}": [line] for index, line in enumerate(lines[:separate_count])} | {
+                key: lines[separate_count:]
+            }
             rows += [
-                {"person_id": person, **build_dispatch(own, channel, said, None, now)}
-                for own, said in messages.items()
-                if said
+                {"person_id": person, **build_dispatch(message_key, channel, message_lines, None, now)}
+                for message_key, message_lines in messages.items()
+                if message_lines
             ]
     if rows:
         db.session.execute(insert(Dispatch), rows)
-    if letters:
+    if notifications:
         db.session.execute(
-            update(Letter).where(Letter.id.in_([one.id for one in letters])).values(tell_at=None)
+            update(Letter)
+            .where(Letter.id.in_([notification.id for notification in notifications]))
+            .values(tell_at=None)
         )
 
 
 def _wanted(
-    letters: Iterable[Letter], least: int, followed: Mapping[int, str], read: Mapping[int, Mapping[str, Any]]
+    notifications: Iterable[Letter],
+    min_weight: int,
+    subject_urls: Mapping[int, str],
+    displayed: Mapping[int, Mapping[str, Any]],
 ) -> list[canonical.Value]:
-    """Return the lines to send by SMS, e-mail or WeCom: unread notifications of priority `least` or more, keeping
+    """Return the lines to send by SMS, e-mail or WeCom: unread notifications of priority `min_weight` or more, keeping
     the latest of each duplicate.
 
-    `followed` maps subject ids to URLs, and `read` notification ids to their displayed message.
+    `subject_urls` maps subject ids to URLs, and `displayed` notification ids to their displayed message.
     """
-    last: dict[tuple[str, str], Letter] = {}
-    for one in letters:
-        if one.weight >= least and one.read_at is None:
-            msgid = read[one.id]["msgid"] if one.subject_id else one.msgid
-            matter = msgid, followed.get(one.subject_id or 0, one.url)
-            last[matter] = max(one, last.get(matter, one), key=lambda letter: letter.id)
+    latest: dict[tuple[str, str], Letter] = {}
+    for notification in notifications:
+        if notification.weight >= min_weight and notification.read_at is None:
+            msgid = displayed[notification.id]["msgid"] if notification.subject_id else notification.msgid
+            key = msgid, subject_urls.get(notification.subject_id or 0, notification.url)
+            latest[key] = max(notification, latest.get(key, notification), key=lambda candidate: candidate.id)
     lines: list[canonical.Value] = []
-    for (_, url), one in last.items():
-        if (line := _line(one, url)) not in lines:
+    for (_, url), notification in latest.items():
+        if (line := _line(notification, url)) not in lines:
             lines.append(line)
     return lines
 
 
-def _line(one: Letter, url: str) -> dict[str, Any]:
+def _line(notification: Letter, url: str) -> dict[str, Any]:
     """Return a notification as an outgoing message line, generic if it is private."""
-    facts: Any = canonical.load(one.facts.encode())
+    facts: Any = canonical.load(notification.facts.encode())
     if facts.get("private"):
-        return rules.discreet(facts, one.at)
-    return {"facts": facts, "letter": one.id, "msgid": one.msgid, "url": url}
+        return rules.discreet(facts, notification.at)
+    return {"facts": facts, "letter": notification.id, "msgid": notification.msgid, "url": url}
 
 
 def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) -> None:
@@ -214,14 +236,14 @@ def send_codes(leaving: Sequence[Outgoing], now: datetime, *, waited_for: bool) 
 
     With `waited_for`, the recipient is waiting, so the code is sent immediately, even at night.
     """
-    keys = queries.keys([code.activation.person_id for code in leaving])
+    keys = queries.keys([outgoing.activation.person_id for outgoing in leaving])
     rows = []
     by_template = bool(current_app.extensions["settings"].sms_provider)
     for activation, code in leaving:
         if by_template and waited_for and activation.channel == "sms" and activation.issued_by is None:
             continue  # the registration page sends six digits instead
-        said = build_message(CODE, until=activation.expires_at)
-        lines: list[canonical.Value] = [{"facts": said.kept(), "msgid": said.msgid, "url": ADDRESS}]
+        message = build_message(CODE, until=activation.expires_at)
+        lines: list[canonical.Value] = [{"facts": message.kept(), "msgid": message.msgid, "url": ADDRESS}]
         key = f"{rules.ASKED if waited_for else ''}code-{activation.id}"
         row = build_dispatch(key, activation.channel, lines, activation.expires_at, now)
         rows.append(

@@ -13,8 +13,8 @@ def robots() -> Iterator[Finding]:
     """Yield a doctor finding for each code in the WECOM_ROBOTS setting (WeCom group webhooks) that is no
     community's code; none before initial setup.
     """
-    known = {place.code for place in places.communities()}
-    for code in sorted(queries.robots().keys() - known) if known else ():
+    community_codes = {place.code for place in places.communities()}
+    for code in sorted(queries.robots().keys() - community_codes) if community_codes else ():
         yield Finding("settings", f"MICRO_PROJECTS_WECOM_ROBOTS names {code}, which is no community's code")
 
 

@@ -18,17 +18,19 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a task list item for each of the worker's communities with paper notice slips to print, due when the
     earliest announcement expires, and one for administrators while a channel is failing.
     """
-    paths = [h.path for h in actor.holdings if h.role == "worker"]
-    found: dict[str, DeskItem] = {}
-    for one in paper_queries.open_below(paths, now):
-        facts = {"place": one.place.name, "number": one.people}
-        item = DeskItem(PRINT, "delivery.slips", {"place": one.place.code}, one.announcement.until, facts)
-        found.setdefault(one.place.code, item)
+    paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
+    items_by_place: dict[str, DeskItem] = {}
+    for pending in paper_queries.open_below(paths, now):
+        facts = {"place": pending.place.name, "number": pending.people}
+        item = DeskItem(
+            PRINT, "delivery.slips", {"place": pending.place.code}, pending.announcement.until, facts
+        )
+        items_by_place.setdefault(pending.place.code, item)
     for message in undelivered.list_undelivered(paths, now):
         place = message.place
         item = DeskItem(UNDELIVERED, "delivery.slips", {"place": place.code}, None, {"place": place.name})
-        found.setdefault(place.code, item)
-    items = list(found.values())
+        items_by_place.setdefault(place.code, item)
+    items = list(items_by_place.values())
     if actor.paths("admin") and any(state.failing_since for state in health.list_states().values()):
         items.append(DeskItem(FAILING, "delivery.log", {}))
     return items

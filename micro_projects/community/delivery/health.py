@@ -21,19 +21,19 @@ _log = logging.getLogger(__name__)
 def list_states() -> dict[str, ChannelState]:
     """Return the state of each configured channel that has been used."""
     query = select(ChannelState).where(ChannelState.channel.in_(queries.channels()))
-    return {one.channel: one for one in db.session.scalars(query)} if queries.channels() else {}
+    return {state.channel: state for state in db.session.scalars(query)} if queries.channels() else {}
 
 
 def record_results(channel: str, results: Sequence[NotTaken | None], now: datetime) -> None:
     """Update a channel's state from one batch, in which None is a success."""
     state = _get_state(channel)
-    errors = [one for one in results if one is not None]
+    errors = [result for result in results if result is not None]
     if len(errors) < len(results):
         state.succeeded_at, state.failures = now, 0
     else:
         state.failures += len(errors)
     if errors:
-        worst = max(errors, key=lambda one: (one.hold, not (one.for_good or one.throttled)))
+        worst = max(errors, key=lambda error: (error.hold, not (error.for_good or error.throttled)))
         record_error(channel, str(worst), now)
         limit = MAX_REJECTIONS if worst.for_good or worst.throttled else 1
         if worst.hold or state.failures >= limit:

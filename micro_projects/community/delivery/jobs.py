@@ -22,8 +22,8 @@ _WAITING = Letter.tell_at.is_not(None)
 
 def open_announcements(now: datetime) -> Iterator[Due]:
     """Yield a due item for the next batch of each unfinished announcement."""
-    for one in db.session.scalars(_OPEN.order_by(Announcement.id).limit(AT_ONCE)):
-        yield Due(f"{one.id}:{one.after}", one.at)
+    for announcement in db.session.scalars(_OPEN.order_by(Announcement.id).limit(AT_ONCE)):
+        yield Due(f"{announcement.id}:{announcement.after}", announcement.at)
 
 
 def tell(due: Due, now: datetime) -> None:
@@ -35,8 +35,8 @@ def letters(now: datetime) -> Iterator[Due]:
     """Yield one scheduler work item for each batch of notifications that are due to be forwarded by SMS, e-mail or
     WeCom.
     """
-    for person, letter, at in queries.letters_due(now, AT_ONCE)[:: rules.SENT_ON]:
-        yield Due(f"{person}:{letter}", at or now)
+    for person_id, notification_id, at in queries.letters_due(now, AT_ONCE)[:: rules.SENT_ON]:
+        yield Due(f"{person_id}:{notification_id}", at or now)
 
 
 def send_on(due: Due, now: datetime) -> None:

@@ -82,8 +82,8 @@ class Mailer:
         """Connect, encrypt if possible and log in."""
         server = urlsplit(self._settings.smtp_url)
         context = ssl.create_default_context()  # smtplib does not verify certificates by default
-        kind = partial(smtplib.SMTP_SSL, context=context) if server.scheme == "smtps" else smtplib.SMTP
-        connection = kind(server.hostname or "", server.port or 0, timeout=self._timeout)
+        smtp_class = partial(smtplib.SMTP_SSL, context=context) if server.scheme == "smtps" else smtplib.SMTP
+        connection = smtp_class(server.hostname or "", server.port or 0, timeout=self._timeout)
         with ExitStack() as on_error:
             on_error.callback(connection.close)
             connection.ehlo()
@@ -108,8 +108,10 @@ class Mailer:
 def _classify(error: OSError) -> NotTaken:
     """Translate an SMTP or network error."""
     if isinstance(error, smtplib.SMTPRecipientsRefused):
-        code, why = next(iter(error.recipients.values()))
+        code, reason = next(iter(error.recipients.values()))
         hold = code in _NOT_AUTHENTICATED
-        return NotTaken(f"{code} {why!r}", for_good=code >= 500 and not hold, hold=hold, throttled=code < 500)
+        return NotTaken(
+            f"{code} {reason!r}", for_good=code >= 500 and not hold, hold=hold, throttled=code < 500
+        )
     hold = isinstance(error, smtplib.SMTPAuthenticationError | smtplib.SMTPSenderRefused)
     return NotTaken(f"{type(error).__name__}: {error}", hold=hold)

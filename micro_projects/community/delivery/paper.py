@@ -34,14 +34,14 @@ def next_doors(announcement: Announcement) -> list[OnPaper]:
     """Return the next residents to get a printed slip of the announcement: complete households, up to one PDF's
     worth.
     """
-    told: list[OnPaper] = []
+    recipients: list[OnPaper] = []
     for number, (_door, people) in enumerate(
-        groupby(paper_queries.waiting(announcement), lambda one: one.door)
+        groupby(paper_queries.waiting(announcement), lambda recipient: recipient.door)
     ):
         if number == rules.SLIPS:
             break
-        told += people
-    return told
+        recipients += people
+    return recipients
 
 
 def said(announcement: Announcement, lang: str) -> str:
@@ -53,10 +53,14 @@ def said(announcement: Announcement, lang: str) -> str:
 def slips(place: Place, announcement: Announcement, told: Sequence[OnPaper]) -> bytes:
     """Render a reproducible PDF with one notice slip per household of the residents in `told`."""
     names = paper_queries.names(told)
-    doors = {one.door: one for one in told}.values()
+    households = {recipient.door: recipient for recipient in told}.values()
     labels = [
-        " ".join(part for part in (one.grid, one.household or names.get(one.person_id, "")) if part)
-        for one in doors
+        " ".join(
+            part
+            for part in (recipient.grid, recipient.household or names.get(recipient.person_id, ""))
+            if part
+        )
+        for recipient in households
     ]
     with force_chinese():
         text = said(announcement, "zh")
@@ -87,8 +91,11 @@ def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnP
     Raises `Refused` if any already has one.
     """
     permit(by, "delivery.print", place.id, place.path)
-    still = {one.person_id for one in paper_queries.waiting(announcement, [one.person_id for one in told])}
-    require(told and all(one.person_id in still for one in told), rules.PRINTED_ALREADY)
+    waiting_ids = {
+        recipient.person_id
+        for recipient in paper_queries.waiting(announcement, [recipient.person_id for recipient in told])
+    }
+    require(told and all(recipient.person_id in waiting_ids for recipient in told), rules.PRINTED_ALREADY)
     lines: list[canonical.Value] = [
         {
             "facts": canonical.load(announcement.facts.encode()),
@@ -102,8 +109,8 @@ def note(by: Actor, place: Place, announcement: Announcement, told: Sequence[OnP
     bulk.insert_rows(
         Dispatch,
         "key person_id channel said at until state tries sent_at error",
-        [(f"{key}-{one.person_id}-{rules.PAPER}", one.person_id, *common) for one in told],
+        [(f"{key}-{recipient.person_id}-{rules.PAPER}", recipient.person_id, *common) for recipient in told],
     )
-    about = db.session.get_one(SubjectRow, announcement.subject_id)
-    ref = Subject(about.kind, about.id)
+    subject = db.session.get_one(SubjectRow, announcement.subject_id)
+    ref = Subject(subject.kind, subject.id)
     journal.write_audit_entry(by, "delivery.print", ref, now, occasion=announcement.key, people=len(told))

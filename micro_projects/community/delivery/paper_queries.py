@@ -47,15 +47,15 @@ def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     )
     kinds = [ADDRESSES[channel] for channel in channels]
     address = select(PersonSecret.id).where(PersonSecret.person_id == RollEntry.person_id, an_address(kinds))
-    whose = "-" + cast(RollEntry.person_id, String)
-    first = cast(Announcement.subject_id, String) + f"-{BEGAN}"
-    to_all = case((Announcement.but == "", Announcement.key), else_=first)
+    person_suffix = "-" + cast(RollEntry.person_id, String)
+    opening_key = cast(Announcement.subject_id, String) + f"-{BEGAN}"
+    broadcast_key = case((Announcement.but == "", Announcement.key), else_=opening_key)
     failed = select(Dispatch.id).where(
         Dispatch.person_id == RollEntry.person_id,
         HAS_FAILED,
-        Dispatch.said.contains(f'"{ANNOUNCED}":"' + to_all + '"'),
+        Dispatch.said.contains(f'"{ANNOUNCED}":"' + broadcast_key + '"'),
     )
-    printed = select(Dispatch.id).where(Dispatch.key == Announcement.key + whose + "-" + PAPER)
+    printed = select(Dispatch.id).where(Dispatch.key == Announcement.key + person_suffix + "-" + PAPER)
     return [
         RollEntry.place_id == Announcement.place_id,
         RollEntry.removed_at.is_(None),
@@ -65,14 +65,16 @@ def _not_told(channels: Sequence[str]) -> list[ColumnElement[bool]]:
     ]
 
 
-def _at_their_doors(chosen: Select[RollEntry]) -> list[OnPaper]:
+def _at_their_doors(entry_query: Select[RollEntry]) -> list[OnPaper]:
     """Run the roll entry query and return its residents in door-to-door order."""
     grid = get_alias(Place, "grid")
-    query = chosen.with_only_columns(RollEntry.person_id, func.coalesce(grid.name, ""), RollEntry.household)
+    query = entry_query.with_only_columns(
+        RollEntry.person_id, func.coalesce(grid.name, ""), RollEntry.household
+    )
     query = query.outerjoin(grid, grid.id == RollEntry.grid_id)
     rows = db.session.execute(query.add_columns(RollEntry.grid_id, RollEntry.id))
-    walked = sorted(rows, key=lambda row: (row.grid_id or 0, door_order(row.household), row.id))
-    return [OnPaper(*row[:3]) for row in walked]
+    ordered = sorted(rows, key=lambda row: (row.grid_id or 0, door_order(row.household), row.id))
+    return [OnPaper(*row[:3]) for row in ordered]
 
 
 def announcement(place_id: int, key: str, now: datetime) -> Announcement | None:
@@ -163,4 +165,4 @@ def batches(place_id: int, now: datetime) -> list[Batch]:
 
 def names(told: Sequence[OnPaper]) -> Mapping[int, str]:
     """Return the real names, by person id, to print on the notice slips of residents without a household."""
-    return people.secrets([one.person_id for one in told if not one.household], "name")
+    return people.secrets([recipient.person_id for recipient in told if not recipient.household], "name")

@@ -33,75 +33,76 @@ def slips(place: str) -> Any:
 @allow("delivery.print")
 def print_slips(place: str) -> Any:
     """Return the next batch of slips as a PDF and record it as printed, or reprint an earlier batch."""
-    where = _mine(place)
+    community = _mine(place)
     try:
-        about = _announcement(where)
-        if typed := request.form.get("again", ""):
-            told = paper_queries.printed(about, _moment(typed))
-            require(told, rules.NO_SUCH_OCCASION)
-            return _file(where, paper.slips(where, about, told))
-        told = paper.next_doors(about)
-        require(told, rules.PRINTED_ALREADY)
-        made = paper.slips(where, about, told)
+        announcement = _announcement(community)
+        if reprint_time := request.form.get("again", ""):
+            recipients = paper_queries.printed(announcement, _moment(reprint_time))
+            require(recipients, rules.NO_SUCH_OCCASION)
+            return _file(community, paper.slips(community, announcement, recipients))
+        recipients = paper.next_doors(announcement)
+        require(recipients, rules.PRINTED_ALREADY)
+        pdf = paper.slips(community, announcement, recipients)
         with begin_write() as at:
-            paper.note(get_actor(), where, about, told, at)
-        return _file(where, made)
+            paper.note(get_actor(), community, announcement, recipients, at)
+        return _file(community, pdf)
     except Refused as refused:
-        return _page(where, format_refusal_lines(refused)), refused.refusal.status
+        return _page(community, format_refusal_lines(refused)), refused.refusal.status
 
 
 @bp.get("/delivery/<place>/personal.pdf")
 @allow("delivery.print")
 def print_personal_slips(place: str) -> Response:
     """Return the slips for personal notifications that failed."""
-    where = _mine(place)
-    messages = undelivered.list_undelivered([where.path], now())
+    community = _mine(place)
+    messages = undelivered.list_undelivered([community.path], now())
     require(messages, rules.NO_SUCH_OCCASION)
-    return _file(where, undelivered.render_slips(where, messages, now()))
+    return _file(community, undelivered.render_slips(community, messages, now()))
 
 
 @bp.post("/delivery/<place>/personal")
 @allow("delivery.print")
 def confirm_personal_slips(place: str) -> Any:
     """Record that the slips for personal notifications were handed out."""
-    where = _mine(place)
+    community = _mine(place)
     with begin_form_write() as at:
-        undelivered.record_handed_out(get_actor(), where, request.form.get("shown", "").split(), at)
+        undelivered.record_handed_out(get_actor(), community, request.form.get("shown", "").split(), at)
     return redirect(url_for("delivery.slips", place=place), 303)
 
 
-def _announcement(where: Place) -> Announcement:
+def _announcement(community: Place) -> Announcement:
     """Return the active announcement named in the form. Raises `Refused` if there is none."""
     return require_found(
-        paper_queries.announcement(where.id, request.form.get("occasion", ""), now()), rules.NO_SUCH_OCCASION
+        paper_queries.announcement(community.id, request.form.get("occasion", ""), now()),
+        rules.NO_SUCH_OCCASION,
     )
 
 
-def _moment(typed: str) -> datetime:
+def _moment(text: str) -> datetime:
     """Parse a print batch's ISO time. Raises `Refused` if it is invalid."""
     try:
-        return datetime.fromisoformat(typed).astimezone(UTC)
+        return datetime.fromisoformat(text).astimezone(UTC)
     except (ValueError, OverflowError):
         raise Refused(rules.NO_SUCH_OCCASION) from None
 
 
-def _file(where: Place, made: bytes) -> Response:
+def _file(community: Place, pdf: bytes) -> Response:
     """Return the PDF as an uncached download."""
-    answer = Response(made, mimetype="application/pdf")
-    save_as(answer, f"{where.code}-notices.pdf")
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+    response = Response(pdf, mimetype="application/pdf")
+    save_as(response, f"{community.code}-notices.pdf")
+    response.headers["Cache-Control"] = "no-store"
+    return response
 
 
-def _page(where: Place, extra: Sequence[str] = ()) -> str:
+def _page(community: Place, extra: Sequence[str] = ()) -> str:
     """Render the notice slips page with the error lines `extra`."""
     return render_template(
         "community/delivery/slips.html",
-        place=where,
-        open=paper_queries.open_below([where.path], now()),
-        batches=paper_queries.batches(where.id, now()),
-        said=lambda one: paper.said(one, language()),
-        personal=undelivered.list_undelivered([where.path], now()),
+        place=community,
+        open=paper_queries.open_below([community.path], now()),
+        batches=paper_queries.batches(community.id, now()),
+        said=lambda announcement: paper.said(announcement, language()),
+        personal=undelivered.list_undelivered([community.path], now()),
         most=rules.SLIPS,
         extra=extra,
     )

@@ -43,8 +43,8 @@ HAS_FAILED = Dispatch.state.in_(("given_up", "waiting", "late")) & (
 
 def channels() -> frozenset[str]:
     """Return the names of the configured delivery channels."""
-    found: frozenset[str] = current_app.extensions["settings"].channels
-    return found
+    configured: frozenset[str] = current_app.extensions["settings"].channels
+    return configured
 
 
 class Chosen(NamedTuple):
@@ -64,11 +64,11 @@ def choices(person_ids: Sequence[int]) -> dict[int, Chosen]:
     deleted. Without SMS, the default is WeChat.
     """
     default = "wechat" if "wechat" in channels() and "sms" not in channels() else "sms"
-    own = {
-        row.person_id: Chosen(default if row.channel and not is_kept else row.channel, row.least)
-        for row, is_kept in db.session.execute(*_select_choices(person_ids))
+    saved = {
+        row.person_id: Chosen(default if row.channel and not has_address else row.channel, row.least)
+        for row, has_address in db.session.execute(*_select_choices(person_ids))
     }
-    return dict.fromkeys(person_ids, Chosen(default, DEADLINE)) | own
+    return dict.fromkeys(person_ids, Chosen(default, DEADLINE)) | saved
 
 
 @built_once
@@ -76,11 +76,11 @@ def _select_choices(person_ids: Sequence[int]) -> Select[DeliveryChoice, bool]:
     """Select these people's notification preferences, each with whether an address is stored for the chosen
     channel.
     """
-    kept = exists().where(
+    has_address = exists().where(
         PersonSecret.person_id == DeliveryChoice.person_id,
         PersonSecret.kind == case(ADDRESSES, value=DeliveryChoice.channel),
     )
-    return select(DeliveryChoice, kept).where(DeliveryChoice.person_id.in_(person_ids))
+    return select(DeliveryChoice, has_address).where(DeliveryChoice.person_id.in_(person_ids))
 
 
 def address(person_id: int, channel: str) -> str:
@@ -103,7 +103,11 @@ def waiting_letters(person_id: int, *others: int) -> Sequence[Letter]:
 def replaced(letter_ids: Collection[int]) -> set[int]:
     """Return the ids of those notifications that a later one to the same person supersedes."""
     rows = db.session.execute(*_select_replaced(list(letter_ids))) if letter_ids else ()
-    return {id_ for id_, new, old in rows if replaces(json.loads(new), json.loads(old))}
+    return {
+        id_
+        for id_, later_facts, earlier_facts in rows
+        if replaces(json.loads(later_facts), json.loads(earlier_facts))
+    }
 
 
 @built_once
@@ -178,22 +182,30 @@ def due(now: datetime, limit: int) -> Sequence[Dispatch]:
 
 def by_ids(ids: Sequence[int]) -> dict[int, Dispatch]:
     """Return outgoing messages by id."""
-    return {one.id: one for one in db.session.scalars(select(Dispatch).where(Dispatch.id.in_(ids)))}
+    return {
+        message.id: message for message in db.session.scalars(select(Dispatch).where(Dispatch.id.in_(ids)))
+    }
 
 
 def addresses(messages: Sequence[Dispatch]) -> dict[int, str]:
     """Return each message's destination ("" if unknown) by message id, with one query per channel."""
-    found: dict[int, str] = {}
+    destinations: dict[int, str] = {}
     for channel, kind in ADDRESSES.items():
-        mine = {one.id: one.person_id for one in messages if one.channel == channel and one.person_id}
-        known = people.secrets([*set(mine.values())], kind) if mine else {}
-        found |= {id_: known.get(person, "") for id_, person in mine.items()}
-    groups = {one.id: one.place_id for one in messages if one.place_id}
+        person_by_message = {
+            message.id: message.person_id
+            for message in messages
+            if message.channel == channel and message.person_id
+        }
+        address_by_person = (
+            people.secrets([*set(person_by_message.values())], kind) if person_by_message else {}
+        )
+        destinations |= {id_: address_by_person.get(person, "") for id_, person in person_by_message.items()}
+    groups = {message.id: message.place_id for message in messages if message.place_id}
     if groups:
         rows = db.session.execute(select(Place.id, Place.code).where(Place.id.in_(groups.values())))
         codes = {row[0]: row[1] for row in rows}
-        found |= {id_: robots().get(codes[place], "") for id_, place in groups.items()}
-    return found
+        destinations |= {id_: robots().get(codes[place], "") for id_, place in groups.items()}
+    return destinations
 
 
 def keys(person_ids: Sequence[int]) -> dict[int, bytes]:
@@ -214,7 +226,7 @@ def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
     """Return the decrypted one-time codes that outgoing messages carry, by message id, omitting codes since used or
     cancelled.
     """
-    sealed = {one.id: one for one in messages if one.sealed is not None}
+    sealed = {message.id: message for message in messages if message.sealed is not None}
     if not sealed:
         return {}
     query = (
@@ -223,12 +235,12 @@ def codes(messages: Sequence[Dispatch]) -> dict[int, Code]:
         .join(PersonKey, PersonKey.person_id == Dispatch.person_id)
         .where(Dispatch.id.in_(sealed), Activation.used_at.is_(None), Activation.ended_at.is_(None))
     )
-    found = {}
+    decrypted = {}
     for id_, wrapped in db.session.execute(query):
         if wrapped is not None:
-            code, _, to = people.vault().open(wrapped, CODE, sealed[id_].sealed or b"").partition(" ")
-            found[id_] = Code(code, to)
-    return found
+            code, _, phone = people.vault().open(wrapped, CODE, sealed[id_].sealed or b"").partition(" ")
+            decrypted[id_] = Code(code, phone)
+    return decrypted
 
 
 class Counted(NamedTuple):
@@ -248,17 +260,19 @@ def get_administered_paths(actor: Actor) -> Sequence[str] | None:
 def list_tests(person_id: int, since: datetime) -> dict[str, Dispatch]:
     """Return the latest test message that the person sent on each channel."""
     query = select(Dispatch).where(Dispatch.at >= since, Dispatch.key.startswith(f"{TEST}{person_id}-"))
-    return {one.channel: one for one in db.session.scalars(query.order_by(Dispatch.id))}
+    return {message.channel: message for message in db.session.scalars(query.order_by(Dispatch.id))}
 
 
 def match_areas(paths: Sequence[str] | None) -> ColumnElement[bool]:
     """Return the condition that a message goes to a group, resident or role holder in these areas (None: anywhere)."""
     if paths is None:
         return true()
-    there = select(Place.id).where(in_or_below(Place.path, paths))
-    lives = exists().where(RollEntry.person_id == Dispatch.person_id, RollEntry.place_id.in_(there))
-    works = exists().where(RoleHolding.person_id == Dispatch.person_id, RoleHolding.place_id.in_(there))
-    return Dispatch.place_id.in_(there) | lives | works
+    place_ids = select(Place.id).where(in_or_below(Place.path, paths))
+    is_resident = exists().where(RollEntry.person_id == Dispatch.person_id, RollEntry.place_id.in_(place_ids))
+    holds_role = exists().where(
+        RoleHolding.person_id == Dispatch.person_id, RoleHolding.place_id.in_(place_ids)
+    )
+    return Dispatch.place_id.in_(place_ids) | is_resident | holds_role
 
 
 def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]:
@@ -266,7 +280,10 @@ def counts(since: datetime, paths: Sequence[str] | None = None) -> list[Counted]
     groups = Dispatch.channel, Dispatch.state, Dispatch.delivered_at.is_not(None)
     query = select(*groups, func.count()).where(Dispatch.at >= since, match_areas(paths))
     rows = db.session.execute(query.group_by(*groups).order_by(Dispatch.channel))
-    return [Counted(channel, "delivered" if delivered else state, n) for channel, state, delivered, n in rows]
+    return [
+        Counted(channel, "delivered" if delivered else state, count)
+        for channel, state, delivered, count in rows
+    ]
 
 
 def given_up(
@@ -294,5 +311,5 @@ def given_up(
 
 def robots() -> Mapping[str, str]:
     """Return the WeCom group webhook keys by community code."""
-    found: Mapping[str, str] = current_app.extensions["settings"].robots
-    return found
+    webhook_keys: Mapping[str, str] = current_app.extensions["settings"].robots
+    return webhook_keys

@@ -46,11 +46,11 @@ def _claim_due(now: datetime) -> dict[int, tuple[str, str, datetime]]:
     query = select(Dispatch).where(Dispatch.receipt_due_at <= now).order_by(Dispatch.receipt_due_at)
     messages = db.session.scalars(query.limit(BATCH)).all()
     phones, due = queries.addresses(messages), {}
-    for one in messages:
-        sent_at = one.sent_at or now
-        one.receipt_due_at = rules.schedule_receipt_check(sent_at, now)
-        if phones.get(one.id) and one.receipt_id:
-            due[one.id] = phones[one.id], one.receipt_id, sent_at
+    for message in messages:
+        sent_at = message.sent_at or now
+        message.receipt_due_at = rules.schedule_receipt_check(sent_at, now)
+        if phones.get(message.id) and message.receipt_id:
+            due[message.id] = phones[message.id], message.receipt_id, sent_at
     return due
 
 

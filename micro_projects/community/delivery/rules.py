@@ -25,11 +25,11 @@ STATES = {
     "given_up": N_("未送达"),
     "late": N_("已过期，未发送"),
 }
-PAUSES = tuple(timedelta(minutes=m) for m in (1, 5, 30, 120, 480, 1440))
+PAUSES = tuple(timedelta(minutes=minutes) for minutes in (1, 5, 30, 120, 480, 1440))
 """Delays after each temporary failure; after the last, the message is abandoned."""
 STUCK_AFTER = 4
 """Failed attempts (36 minutes) after which paper is offered, although the message is still being retried."""
-RECEIPT_CHECKS = tuple(timedelta(minutes=m) for m in (1, 10, 60, 360, 1440, 4320))
+RECEIPT_CHECKS = tuple(timedelta(minutes=minutes) for minutes in (1, 10, 60, 360, 1440, 4320))
 """When to ask for a delivery receipt, counted from sending."""
 ASKED, WAITED = "asked-", timedelta(hours=1)
 """Key prefix of messages that the recipient is waiting for, and how long they bypass quiet hours."""
@@ -85,11 +85,11 @@ NO_CHANNEL = Refusal("no_such_channel", N_("现在不能用这种方式通知您
 
 def awake(at: datetime, zone: tzinfo) -> datetime:
     """Return the earliest time from `at` that is within sending hours (8:00 to 21:00 in `zone`)."""
-    there = at.astimezone(zone)
-    if there.time() < time(8):
-        return there.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
-    if there.time() >= time(21):
-        morning = there + timedelta(days=1)
+    local_time = at.astimezone(zone)
+    if local_time.time() < time(8):
+        return local_time.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
+    if local_time.time() >= time(21):
+        morning = local_time + timedelta(days=1)
         return morning.replace(hour=8, minute=0, second=0, microsecond=0).astimezone(at.tzinfo)
     return at
 
@@ -110,8 +110,14 @@ def ran_out(facts: Mapping[str, Any], written: datetime, at: datetime) -> bool:
     """
     if facts.get("late_too"):
         return False
-    named = (v.get("instant") or v.get("moment") for v in facts.values() if isinstance(v, dict))
-    return written < max((datetime.fromisoformat(one) for one in named if one), default=written) <= at
+    timestamps = (
+        value.get("instant") or value.get("moment") for value in facts.values() if isinstance(value, dict)
+    )
+    return (
+        written
+        < max((datetime.fromisoformat(timestamp) for timestamp in timestamps if timestamp), default=written)
+        <= at
+    )
 
 
 def replaces(later: Mapping[str, Any], earlier: Mapping[str, Any]) -> bool:
@@ -124,7 +130,7 @@ def replaces(later: Mapping[str, Any], earlier: Mapping[str, Any]) -> bool:
 
 def _names_a_meeting(facts: Mapping[str, Any]) -> bool:
     """Return whether a message's facts include a meeting time."""
-    return any(isinstance(one, dict) and "moment" in one for one in facts.values())
+    return any(isinstance(value, dict) and "moment" in value for value in facts.values())
 
 
 def discreet(facts: Mapping[str, Any], written: datetime) -> dict[str, Any]:

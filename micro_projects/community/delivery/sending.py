@@ -74,11 +74,11 @@ def send_due(app: Flask, channels: Mapping[str, Send]) -> int:
     with app.app_context(), force_locale("zh"):
         with begin_write() as at:
             due = queries.due(at, AT_ONCE)
-            taken = _take(due, at, app.extensions["settings"].base_url)
-        if taken:
-            results = _send_batch(channels, taken, app.extensions["settings"])
+            claimed = _take(due, at, app.extensions["settings"].base_url)
+        if claimed:
+            results = _send_batch(channels, claimed, app.extensions["settings"])
             with begin_write() as at:
-                _record_batch(taken, results, at)
+                _record_batch(claimed, results, at)
         db.session.remove()
     return len(due)
 
@@ -97,47 +97,57 @@ def _take(due: Sequence[Dispatch], at: datetime, base_url: str) -> list[_Taken]:
     Stale ones are expired, and those in quiet hours deferred.
     """
     addresses, codes = queries.addresses(due), queries.codes(due)
-    taken, lines = [], _still_to_say(due, at)
-    for one in due:
-        code, to = codes.get(one.id, NO_CODE)
-        superseded = one.sealed is not None and not code
-        if superseded or not lines[one.id] or (one.until is not None and at >= one.until):
-            _end(one, "late")
+    claimed, lines = [], _still_to_say(due, at)
+    for dispatch in due:
+        code, code_address = codes.get(dispatch.id, NO_CODE)
+        superseded = dispatch.sealed is not None and not code
+        if superseded or not lines[dispatch.id] or (dispatch.until is not None and at >= dispatch.until):
+            _end(dispatch, "late")
             continue
-        if (morning := rules.may_leave(one.key, one.at, at, ZONE)) > at:
-            one.next_at = morning
+        if (send_at := rules.may_leave(dispatch.key, dispatch.at, at, ZONE)) > at:
+            dispatch.next_at = send_at
             continue
-        one.tries += 1
-        one.next_at = rules.next_try(one.tries, at) or at
-        message = _add_template(composed(one, lines[one.id], base_url, code), lines[one.id], code, one.at)
-        taken.append(_Taken(one.id, one.channel, to or addresses.get(one.id, ""), message, bool(code)))
+        dispatch.tries += 1
+        dispatch.next_at = rules.next_try(dispatch.tries, at) or at
+        message = _add_template(
+            composed(dispatch, lines[dispatch.id], base_url, code), lines[dispatch.id], code, dispatch.at
+        )
+        claimed.append(
+            _Taken(
+                dispatch.id,
+                dispatch.channel,
+                code_address or addresses.get(dispatch.id, ""),
+                message,
+                bool(code),
+            )
+        )
     _note_codes(due, at)
-    return taken
+    return claimed
 
 
 def _still_to_say(due: Sequence[Dispatch], at: datetime) -> dict[int, list[Line]]:
     """Return each message's current lines by id, dropping those that expired or were superseded or redacted while
     queued.
     """
-    said = {one: json.loads(one.said) for one in due}
-    every = [line for lines in said.values() for line in lines]
-    over = queries.over({line["facts"].get(rules.ANNOUNCED) for line in every} - {None}, at)
-    read = as_read({line["letter"] for line in every if "letter" in line})
-    replaced = queries.replaced(read.keys())
+    queued_lines = {dispatch: json.loads(dispatch.said) for dispatch in due}
+    all_lines = [line for lines in queued_lines.values() for line in lines]
+    expired_keys = queries.over({line["facts"].get(rules.ANNOUNCED) for line in all_lines} - {None}, at)
+    displayed = as_read({line["letter"] for line in all_lines if "letter" in line})
+    replaced = queries.replaced(displayed.keys())
     return {
-        one.id: [
+        dispatch.id: [
             line
-            for line in (kept | read.get(kept.get("letter"), {}) for kept in lines)
+            for line in (queued_line | displayed.get(queued_line.get("letter"), {}) for queued_line in lines)
             if line["msgid"] != WITHHELD
             and line.get("letter") not in replaced
-            and line["facts"].get(rules.ANNOUNCED) not in over
-            and not rules.ran_out(line["facts"], one.at, at)
+            and line["facts"].get(rules.ANNOUNCED) not in expired_keys
+            and not rules.ran_out(line["facts"], dispatch.at, at)
         ]
-        for one, lines in said.items()
+        for dispatch, lines in queued_lines.items()
     }
 
 
-def _send_batch(channels: Mapping[str, Send], taken: Sequence[_Taken], settings: Settings) -> list[_Result]:
+def _send_batch(channels: Mapping[str, Send], claimed: Sequence[_Taken], settings: Settings) -> list[_Result]:
     """Send messages concurrently. An adapter that is a context manager keeps its connection for the batch."""
     secrets = settings.sms_token, settings.wecom_secret, settings.wechat_secret
     with ExitStack() as stack:
@@ -145,66 +155,77 @@ def _send_batch(channels: Mapping[str, Send], taken: Sequence[_Taken], settings:
             if isinstance(adapter, AbstractContextManager):
                 stack.enter_context(adapter)
         pool = stack.enter_context(ThreadPoolExecutor(SIDE_BY_SIDE))
-        results = list(pool.map(lambda one: _send_one(channels, one, secrets), taken))
+        results = list(pool.map(lambda dispatch: _send_one(channels, dispatch, secrets), claimed))
     return results
 
 
-def _send_one(channels: Mapping[str, Send], one: _Taken, secrets: Sequence[str]) -> _Result:
+def _send_one(channels: Mapping[str, Send], dispatch: _Taken, secrets: Sequence[str]) -> _Result:
     """Send one message. A failure is stored and displayed, so the address, code and `secrets` are removed from it."""
-    if one.channel not in channels or not one.address:
+    if dispatch.channel not in channels or not dispatch.address:
         return NotTaken("no such channel or address", for_good=True)
     try:
-        return channels[one.channel](one.address, one.message)
+        return channels[dispatch.channel](dispatch.address, dispatch.message)
     except NotTaken as error:
-        text = str(error).partition(" ")[0] if one.has_code else str(error)
-        hidden = [re.escape(one.address), *(rf"(?<!\w){re.escape(word)}(?!\w)" for word in secrets if word)]
-        return error.reword(re.sub("|".join(hidden), "…", text, flags=re.IGNORECASE | re.ASCII))
-    except Exception as broken:  # otherwise the results of the entire batch would be lost
-        _log.exception("message %s is not sent", one.id)
-        return NotTaken(type(broken).__name__)
+        text = str(error).partition(" ")[0] if dispatch.has_code else str(error)
+        secret_patterns = [
+            re.escape(dispatch.address),
+            *(rf"(?<!\w){re.escape(secret)}(?!\w)" for secret in secrets if secret),
+        ]
+        return error.reword(re.sub("|".join(secret_patterns), "…", text, flags=re.IGNORECASE | re.ASCII))
+    except Exception as unexpected:  # otherwise the results of the entire batch would be lost
+        _log.exception("message %s is not sent", dispatch.id)
+        return NotTaken(type(unexpected).__name__)
 
 
-def _record_batch(taken: Sequence[_Taken], results: Sequence[_Result], at: datetime) -> None:
+def _record_batch(claimed: Sequence[_Taken], results: Sequence[_Result], at: datetime) -> None:
     """Record the results on the messages, their activation codes and their channels."""
-    messages = queries.by_ids([one.id for one in taken])
+    messages = queries.by_ids([dispatch.id for dispatch in claimed])
     by_channel: dict[str, list[NotTaken | None]] = {}
-    for one, result in zip(taken, results, strict=True):
-        _record_result(messages[one.id], result, at)
-        if one.address:
-            by_channel.setdefault(one.channel, []).append(result if isinstance(result, NotTaken) else None)
+    for dispatch, result in zip(claimed, results, strict=True):
+        _record_result(messages[dispatch.id], result, at)
+        if dispatch.address:
+            by_channel.setdefault(dispatch.channel, []).append(
+                result if isinstance(result, NotTaken) else None
+            )
     _note_codes(messages.values(), at)
     for channel, errors in by_channel.items():
         health.record_results(channel, errors, at)
 
 
-def _record_result(one: Dispatch, result: _Result, at: datetime) -> None:
+def _record_result(dispatch: Dispatch, result: _Result, at: datetime) -> None:
     """Mark a message as sent, to be retried or abandoned."""
     if not isinstance(result, NotTaken):
-        one.sent_at, one.error = at, ""
+        dispatch.sent_at, dispatch.error = at, ""
         if result:
-            one.receipt_id, one.receipt_due_at = result, rules.schedule_receipt_check(at, at)
-        _end(one, "sent")
+            dispatch.receipt_id, dispatch.receipt_due_at = result, rules.schedule_receipt_check(at, at)
+        _end(dispatch, "sent")
         return
-    one.error = str(result)
-    later = None if result.for_good else rules.next_try(one.tries, at)
+    dispatch.error = str(result)
+    retry_at = None if result.for_good else rules.next_try(dispatch.tries, at)
     if result.hold:
-        one.tries = min(one.tries, rules.STUCK_AFTER)  # waiting for the operator does not use up the retries
-        later = rules.schedule_held_retry(one.tries, at)
-    if later is None:
-        _end(one, "given_up")
+        dispatch.tries = min(
+            dispatch.tries, rules.STUCK_AFTER
+        )  # waiting for the operator does not use up the retries
+        retry_at = rules.schedule_held_retry(dispatch.tries, at)
+    if retry_at is None:
+        _end(dispatch, "given_up")
     else:
-        one.next_at = rules.may_leave(one.key, one.at, later, ZONE)
+        dispatch.next_at = rules.may_leave(dispatch.key, dispatch.at, retry_at, ZONE)
 
 
-def _end(one: Dispatch, state: str) -> None:
+def _end(dispatch: Dispatch, state: str) -> None:
     """Put a message into a final state and discard its encrypted code."""
-    one.state, one.next_at, one.sealed = state, None, None
+    dispatch.state, dispatch.next_at, dispatch.sealed = state, None, None
 
 
 def _note_codes(messages: Collection[Dispatch], at: datetime) -> None:
     """Record on each activation code whether its finished message was delivered."""
     for arrived, states in ((True, ("sent",)), (False, ("late", "given_up"))):
-        if codes := [one.activation_id for one in messages if one.activation_id and one.state in states]:
+        if codes := [
+            dispatch.activation_id
+            for dispatch in messages
+            if dispatch.activation_id and dispatch.state in states
+        ]:
             message_actions.note_all(codes, at, arrived=arrived)
 
 
@@ -219,10 +240,10 @@ def composed(one: Dispatch, lines: Sequence[Line], base_url: str, code: str = ""
         grouped = base32.grouped(code, GROUP)
         lines[0]["facts"]["code"], lines[0]["url"] = grouped, f"{lines[0]['url']}#{grouped}"
     texts = [(format_message(str(line["msgid"]), line["facts"], "zh"), str(line["url"])) for line in lines]
-    what = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
+    summary = _(_CODE) if code else " ".join(texts[0][0].split())[:60]
     url = base_url + (texts[0][1] if len(texts) == 1 and texts[0][1] else "/letters")
     text = _fitted(one.channel, texts, base_url)
-    return Message(_known_by(one), _(_SUBJECT) % {"what": what}, text, summary=what, url=url)
+    return Message(_known_by(one), _(_SUBJECT) % {"what": summary}, text, summary=summary, url=url)
 
 
 def _add_template(message: Message, lines: Sequence[Line], code: str, queued_at: datetime) -> Message:
@@ -235,24 +256,26 @@ def _add_template(message: Message, lines: Sequence[Line], code: str, queued_at:
 def _fitted(channel: str, texts: Sequence[tuple[str, str]], base_url: str) -> str:
     """Join as many lines as fit the channel, plus a count of the rest; a single overlong line is cut in the middle."""
     first, url = texts[0]
-    whole = (texts[:most] for most in range(1 if channel == "sms" else min(len(texts), MOST_LINES), 0, -1))
-    cut = ([(rules.shortened(first, kept), url)] for kept in _ENDS)
-    said = ""
-    for some in chain(whole, cut):
-        said = _joined(channel, some, len(texts) - len(some), base_url)
-        if rules.fits(channel, said):
+    full_candidates = (
+        texts[:count] for count in range(1 if channel == "sms" else min(len(texts), MOST_LINES), 0, -1)
+    )
+    truncated_candidates = ([(rules.shortened(first, length), url)] for length in _ENDS)
+    body = ""
+    for candidate in chain(full_candidates, truncated_candidates):
+        body = _joined(channel, candidate, len(texts) - len(candidate), base_url)
+        if rules.fits(channel, body):
             break
-    return said
+    return body
 
 
-def _joined(channel: str, texts: Sequence[tuple[str, str]], more: int, base_url: str) -> str:
-    """Join (text, URL) pairs into a message body, mentioning how many `more` were left out."""
-    said = [f"{text}\n{base_url}{url}" if url else text for text, url in texts]
-    if more:
-        said.append(_(_MORE) % {"number": more, "url": f"{base_url}/letters"})
-    return " ".join(said).replace("\n", " ") if channel == "sms" else "\n\n".join(said)
+def _joined(channel: str, texts: Sequence[tuple[str, str]], omitted: int, base_url: str) -> str:
+    """Join (text, URL) pairs into a message body, mentioning how many `omitted` were left out."""
+    lines = [f"{text}\n{base_url}{url}" if url else text for text, url in texts]
+    if omitted:
+        lines.append(_(_MORE) % {"number": omitted, "url": f"{base_url}/letters"})
+    return " ".join(lines).replace("\n", " ") if channel == "sms" else "\n\n".join(lines)
 
 
-def _known_by(one: Dispatch) -> str:
+def _known_by(dispatch: Dispatch) -> str:
     """Return the provider's idempotency key. It includes a content hash because a restored database reuses ids."""
-    return f"{one.key}-{sha256(one.said.encode() + (one.sealed or b'')).hexdigest()[:8]}"
+    return f"{dispatch.key}-{sha256(dispatch.said.encode() + (dispatch.sealed or b'')).hexdigest()[:8]}"

@@ -119,9 +119,9 @@ class Aliyun(CloudSms):
                 phone_number=to, biz_id=receipt_id, send_date=day, page_size=1, current_page=1
             )
             body = self._call(self._client.query_send_details, request)
-            for one in body.get("SmsSendDetailDTOs", {}).get("SmsSendDetailDTO", []):
-                if one.get("SendStatus") in (self._FAILED, self._DELIVERED):
-                    return Receipt(one["SendStatus"] == self._DELIVERED, one.get("ErrCode", ""))
+            for report in body.get("SmsSendDetailDTOs", {}).get("SmsSendDetailDTO", []):
+                if report.get("SendStatus") in (self._FAILED, self._DELIVERED):
+                    return Receipt(report["SendStatus"] == self._DELIVERED, report.get("ErrCode", ""))
         return None
 
     @staticmethod
@@ -176,9 +176,9 @@ class Tencent(CloudSms):
             Offset=0,
             Limit=100,
         )
-        for one in reports:
-            if one["SerialNo"] == receipt_id:
-                return Receipt(one["ReportStatus"] == "SUCCESS", one.get("Description", ""))
+        for report in reports:
+            if report["SerialNo"] == receipt_id:
+                return Receipt(report["ReportStatus"] == "SUCCESS", report.get("Description", ""))
         return None
 
     def _call(self, action: str, result: str, **parameters: Any) -> list[dict[str, Any]]:

@@ -29,7 +29,9 @@ def format_template(name: str, provider: str) -> str:
     text = TEMPLATES[name]
     names = _VARIABLE.findall(text)
     return (
-        _VARIABLE.sub(lambda one: f"{{{names.index(one[1]) + 1}}}", text) if provider == "tencent" else text
+        _VARIABLE.sub(lambda match: f"{{{names.index(match[1]) + 1}}}", text)
+        if provider == "tencent"
+        else text
     )
 
 
@@ -46,7 +48,11 @@ def choose_template(
     name = "activation" if code else _classify(facts, url)
     variables = _VARIABLE.findall(TEMPLATES[name])
     values = _format_next_time(facts, "moment" if name == "meeting" else "instant", queued_at, zone)
-    return ("news", {}) if variables and not values else (name, {one: values[one] for one in variables})
+    return (
+        ("news", {})
+        if variables and not values
+        else (name, {variable: values[variable] for variable in variables})
+    )
 
 
 def _classify(facts: Mapping[str, Any], url: str) -> str:
@@ -56,16 +62,18 @@ def _classify(facts: Mapping[str, Any], url: str) -> str:
         return next((name for start, name in _OCCASIONS.items() if occasion.startswith(start)), "news")
     if facts.get("instead"):
         return "changed"
-    has_start = any(isinstance(one, dict) and "moment" in one for one in facts.values())
+    has_start = any(isinstance(value, dict) and "moment" in value for value in facts.values())
     return "meeting" if has_start and url.startswith(("/sessions/", "/forums/")) else "deadline"
 
 
 def _format_next_time(facts: Mapping[str, Any], kind: str, after: datetime, zone: tzinfo) -> dict[str, str]:
     """Return the date and time of the next deadline (``instant``) or start (``moment``) in the facts, if any."""
     times = [
-        datetime.fromisoformat(one[kind]) for one in facts.values() if isinstance(one, dict) and kind in one
+        datetime.fromisoformat(value[kind])
+        for value in facts.values()
+        if isinstance(value, dict) and kind in value
     ]
-    at = min((one.astimezone(zone) for one in times if one > after), default=None)
+    at = min((moment.astimezone(zone) for moment in times if moment > after), default=None)
     if at is None:
         return {}
     if kind == "instant" and (at.hour, at.minute) == (0, 0):

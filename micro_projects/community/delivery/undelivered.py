@@ -56,7 +56,8 @@ def list_undelivered(paths: Sequence[str], now: datetime) -> list[Undelivered]:
 def render_slips(place: Place, messages: Sequence[Undelivered], now: datetime) -> bytes:
     """Return a PDF with one slip per recipient, in door-to-door order."""
     homes = {
-        one.person_id: one.household for one in sorted(messages, key=lambda one: door_order(one.household))
+        message.person_id: message.household
+        for message in sorted(messages, key=lambda message: door_order(message.household))
     }
     names = people.secrets(list(homes), "name")
     labels = [f"{household} {names.get(person_id, '')}".strip() for person_id, household in homes.items()]
@@ -66,7 +67,13 @@ def render_slips(place: Place, messages: Sequence[Undelivered], now: datetime) -
 def record_handed_out(by: Actor, place: Place, shown: Sequence[str], now: datetime) -> None:
     """Take the messages whose ids the worker's page had `shown` off the list."""
     permit(by, "delivery.print", place.id, place.path)
-    done = {one.id: one.person_id for one in list_undelivered([place.path], now) if str(one.id) in shown}
-    require(done, rules.NO_SUCH_OCCASION)
-    db.session.execute(update(Dispatch).where(Dispatch.id.in_(done)).values(handed_out_at=now))
-    journal.write_audit_entry(by, "delivery.print", None, now, place=place.id, people=len(set(done.values())))
+    handed_out = {
+        message.id: message.person_id
+        for message in list_undelivered([place.path], now)
+        if str(message.id) in shown
+    }
+    require(handed_out, rules.NO_SUCH_OCCASION)
+    db.session.execute(update(Dispatch).where(Dispatch.id.in_(handed_out)).values(handed_out_at=now))
+    journal.write_audit_entry(
+        by, "delivery.print", None, now, place=place.id, people=len(set(handed_out.values()))
+    )

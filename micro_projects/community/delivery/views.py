@@ -30,38 +30,44 @@ MOST = 100
 @allow("delivery.choose")
 def choose() -> Any:
     """Show and save the user's notification preferences."""
-    chosen, phone = queries.choice(get_actor().id), queries.address(get_actor().id, "sms")
-    open_ = [channel for channel in rules.CHANNELS if channel in queries.channels()]
+    preferences, phone = queries.choice(get_actor().id), queries.address(get_actor().id, "sms")
+    available = [channel for channel in rules.CHANNELS if channel in queries.channels()]
     form = Choose(
-        channel=chosen.channel if chosen.channel in open_ else "",
-        least=chosen.least,
-        mail=queries.address(get_actor().id, "mail") if "mail" in open_ else "",
-        wecom=queries.address(get_actor().id, "wecom") if "wecom" in open_ else "",
+        channel=preferences.channel if preferences.channel in available else "",
+        least=preferences.least,
+        mail=queries.address(get_actor().id, "mail") if "mail" in available else "",
+        wecom=queries.address(get_actor().id, "wecom") if "wecom" in available else "",
     )
-    reachable = {"sms": phone, "wechat": "wechat" in open_ and queries.address(get_actor().id, "wechat")}
+    reachable = {"sms": phone, "wechat": "wechat" in available and queries.address(get_actor().id, "wechat")}
     form.channel.choices = [
-        *(SelectChoice(channel, _said(channel, phone)) for channel in open_ if reachable.get(channel, True)),
+        *(
+            SelectChoice(channel, _said(channel, phone))
+            for channel in available
+            if reachable.get(channel, True)
+        ),
         SelectChoice("", _("不发送，只在站内查看消息")),
     ]
-    form.least.choices = [SelectChoice(weight, _(words)) for weight, words in WEIGHTS.items()]
+    form.least.choices = [SelectChoice(weight, _(label)) for weight, label in WEIGHTS.items()]
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the notification preferences page, with the error if the form was refused."""
         return render_template(
             "community/delivery/choose.html",
             form=form,
-            open=open_,
+            open=available,
             extra=format_refusal_lines(refused) if refused else None,
         )
 
     channel = form.channel.data or ""
-    typed = {
-        one.name: one.data or "" for one in (form.mail, form.wecom) if one.name in open_ and one.raw_data
+    addresses = {
+        field.name: field.data or ""
+        for field in (form.mail, form.wecom)
+        if field.name in available and field.raw_data
     }
     return handle_form(
         form,
-        lambda at: actions.choose(get_actor(), channel, form.least.data or 0, "", at, **typed),
-        page,
+        lambda at: actions.choose(get_actor(), channel, form.least.data or 0, "", at, **addresses),
+        render_page,
         url_for("letters.inbox"),
     )
 
@@ -115,7 +121,11 @@ def _render_log(refused: Refused | None) -> str:
     """Render the delivery report, with the error if an action was refused."""
     actor, settings = get_actor(), current_app.extensions["settings"]
     since, paths = now() - LOOK_BACK, queries.get_administered_paths(actor)
-    groups = [one for one in places.communities() if one.code in settings.robots] if settings.robots else []
+    groups = (
+        [community for community in places.communities() if community.code in settings.robots]
+        if settings.robots
+        else []
+    )
     given_up = queries.given_up(since, MOST + 1, paths)
     return render_template(
         "community/delivery/log.html",
@@ -128,7 +138,11 @@ def _render_log(refused: Refused | None) -> str:
         health=health.list_states(),
         sees_all=paths is None,
         tests=queries.list_tests(actor.id, now() - timedelta(days=1)),
-        groups=[one for one in groups if may(actor, "delivery.send_test", one.id, one.path)],
+        groups=[
+            community
+            for community in groups
+            if may(actor, "delivery.send_test", community.id, community.path)
+        ],
         sms_templates=[
             (
                 name,

@@ -80,9 +80,9 @@ def destroy(row: File) -> None:
     row.alt, row.sealed_alt, token = rules.DESTROYED_ALT, "", row.token
     row.perceptual_hash = ""
 
-    def remove() -> None:
+    def delete_content() -> None:
         """Delete the destroyed file's content from the storage, ignoring storage errors."""
         with suppress(OSError):
             storage.discard(token)
 
-    once_written(remove)
+    once_written(delete_content)

@@ -27,9 +27,9 @@ def _not_destroyed(tokens: set[str]) -> set[str]:
     if not tokens:
         return tokens
     read_one_moment()
-    left = tokens - queries.destroyed()
+    remaining = tokens - queries.destroyed()
     db.session.rollback()
-    return left
+    return remaining
 
 
 def whole() -> Iterator[Finding]:
@@ -38,16 +38,16 @@ def whole() -> Iterator[Finding]:
     This reads every file, so only ``doctor --files`` runs it. Files that are missing entirely are reported by
     `stored`.
     """
-    store, named = storage.store(), queries.named()
+    store, recorded = storage.store(), queries.named()
     db.session.rollback()  # do not hold a transaction while reading every file
     tokens = set() if store.fault() else set(store.tokens())
-    for token, part, sha256 in (one for one in named if one.token in tokens):
+    for token, part, sha256 in (file for file in recorded if file.token in tokens):
         try:
-            there = store.parts(token)
+            stored_parts = store.parts(token)
             for name in map(str, rules.WIDTHS) if part.isdecimal() else [part]:
-                if name not in there and _not_destroyed({token}):
+                if name not in stored_parts and _not_destroyed({token}):
                     yield Finding("files", f"the file {token}/{name} is missing; a back-up may have it")
-            if part in there and hashlib.sha256(store.read(token, part)).digest() != sha256:
+            if part in stored_parts and hashlib.sha256(store.read(token, part)).digest() != sha256:
                 yield Finding("files", f"the file {token}/{part} is damaged; a back-up may have it whole")
         except OSError as error:
             if _not_destroyed({token}):

@@ -23,15 +23,15 @@ def copy(source: str, target: str) -> None:
     The server can stay running. Files already in TARGET are skipped.
     """
     settings = current_app.extensions["settings"]
-    here, there = stores.at(source, settings), stores.at(target, settings)
-    if fault := here.fault() or there.fault():
+    source_store, target_store = stores.at(source, settings), stores.at(target, settings)
+    if fault := source_store.fault() or target_store.fault():
         raise WrongSetting(fault)
-    named = queries.named()
-    copied = copying.copy(here, there)
-    click.echo(f"{copied.files} files in {copied.parts} parts, {copied.size} bytes: the same on both sides")
-    copying.check_named(named, there)
+    recorded = queries.named()
+    totals = copying.copy(source_store, target_store)
+    click.echo(f"{totals.files} files in {totals.parts} parts, {totals.size} bytes: the same on both sides")
+    copying.check_named(recorded, target_store)
     click.echo(
-        f"{len(named)} of them are named by the database: there, with the hashes they were uploaded with"
+        f"{len(recorded)} of them are named by the database: there, with the hashes they were uploaded with"
     )
 
 

@@ -36,13 +36,17 @@ def copy(
             bodies = {name: source.read(token, name) for name in source.parts(token)}
         except FileNotFoundError:
             continue  # the upload's transaction was rolled back in the meantime
-        there, mended = target.parts(token), False
+        target_parts, changed = target.parts(token), False
         if choose:
-            old = {name: target.read(token, name) for name in there}
-            both = {name: choose(token, name, bodies[name], old[name]) for name in bodies if name in old}
-            bodies = old | bodies | both
-            mended = bodies != old
-        if mended or bodies.keys() - there:
+            target_bodies = {name: target.read(token, name) for name in target_parts}
+            resolved = {
+                name: choose(token, name, bodies[name], target_bodies[name])
+                for name in bodies
+                if name in target_bodies
+            }
+            bodies = target_bodies | bodies | resolved
+            changed = bodies != target_bodies
+        if changed or bodies.keys() - target_parts:
             target.discard(token)  # damaged, or partial after an interrupted copy
             target.write(token, bodies)
         for name, body in bodies.items():

@@ -124,7 +124,9 @@ def hash_picture(picture: Image.Image) -> str:
     if max(grey.tobytes()) - min(grey.tobytes()) < 8:
         return ""
     views = [ImageOps.crop(grey, round(side * margin)) for margin in HASH_MARGINS]
-    views += [grey.crop((0, 0, side, round(side * kept))) for kept in (0.95, 0.9)]  # a date stamp cut off
+    views += [
+        grey.crop((0, 0, side, round(side * fraction))) for fraction in (0.95, 0.9)
+    ]  # a date stamp cut off
     return " ".join(_compute_phash(view) for view in (*views, ImageOps.mirror(grey)))
 
 
@@ -144,16 +146,16 @@ def _compute_phash(grey: Image.Image) -> str:
 
 def _read_exif(image: Image.Image) -> dict[str, Any]:
     """Return the capture time and GPS position as plain values; either is omitted if malformed."""
-    found: dict[str, Any] = {}
+    exif: dict[str, Any] = {}
     with suppress(Exception):
         tags = image.getexif().get_ifd(ExifTags.IFD.Exif)
-        found["taken"] = str(tags.get(ExifTags.Base.DateTimeOriginal, ""))[:40]
-        found["offset"] = str(tags.get(ExifTags.Base.OffsetTimeOriginal, ""))[:40]
+        exif["taken"] = str(tags.get(ExifTags.Base.DateTimeOriginal, ""))[:40]
+        exif["offset"] = str(tags.get(ExifTags.Base.OffsetTimeOriginal, ""))[:40]
     with suppress(Exception):
         tags = image.getexif().get_ifd(ExifTags.IFD.GPSInfo)
-        found["latitude"] = _to_degrees(tags[2]) * (-1 if str(tags[1]).startswith("S") else 1)
-        found["longitude"] = _to_degrees(tags[4]) * (-1 if str(tags[3]).startswith("W") else 1)
-    return found
+        exif["latitude"] = _to_degrees(tags[2]) * (-1 if str(tags[1]).startswith("S") else 1)
+        exif["longitude"] = _to_degrees(tags[4]) * (-1 if str(tags[3]).startswith("W") else 1)
+    return exif
 
 
 def _to_degrees(parts: Any) -> float:
@@ -219,10 +221,10 @@ def main() -> None:
     line and the JPEG files go to stdout.
     """
     try:
-        answer, files = _run_job(json.loads(sys.argv[1]))
+        header, files = _run_job(json.loads(sys.argv[1]))
     except Exception as error:
-        answer, files = {"error": repr(error)}, []
-    sys.stdout.buffer.writelines([json.dumps(answer).encode(), b"\n", *files])
+        header, files = {"error": repr(error)}, []
+    sys.stdout.buffer.writelines([json.dumps(header).encode(), b"\n", *files])
     sys.stdout.buffer.flush()
 
 

@@ -57,20 +57,20 @@ def decode_photo(body: bytes) -> DecodedPhoto:
 
     Raises `Refused` if it is unreadable, has too many pixels or exceeds the decoder's limits.
     """
-    answer, rest = _ask_decoder(body, rules.WIDTHS)
+    header, jpeg_data = _ask_decoder(body, rules.WIDTHS)
     try:
-        width, height = (int(side) for side in answer["size"])
+        width, height = (int(side) for side in header["size"])
         files, start = {}, 0
-        for name, length in zip(rules.WIDTHS, answer["lengths"], strict=True):
-            files[str(name)] = rest[start : start + length]
+        for name, length in zip(rules.WIDTHS, header["lengths"], strict=True):
+            files[str(name)] = jpeg_data[start : start + length]
             start += length
         all_jpeg = all(rules.detect_image_format(file) == "JPEG" for file in files.values())
-        if not (all_jpeg and start == len(rest) and 0 < width < 2**31 and 0 < height < 2**31):
+        if not (all_jpeg and start == len(jpeg_data) and 0 < width < 2**31 and 0 < height < 2**31):
             raise ValueError("not the JPEG files that were asked for")
-        if not _HASHES.fullmatch(hashes := answer.get("hash", "")):
+        if not _HASHES.fullmatch(hashes := header.get("hash", "")):
             raise ValueError("not a perceptual hash")
         size = rules.shown_size(width, height, rules.WIDTHS[-1])
-        return DecodedPhoto(files, *size, dict(answer["exif"]), hashes)
+        return DecodedPhoto(files, *size, dict(header["exif"]), hashes)
     except (KeyError, TypeError, ValueError, OverflowError) as error:
         raise _report_failure(repr(error)) from error
 
@@ -97,13 +97,13 @@ def _ask_decoder(body: bytes, widths: Sequence[int]) -> tuple[dict[str, Any], by
     }
     try:
         with _SLOTS:
-            line, _, rest = _run_decoder(job, body).partition(b"\n")
-        answer = dict(json.loads(line[:4096]))
+            line, _, jpeg_data = _run_decoder(job, body).partition(b"\n")
+        header = dict(json.loads(line[:4096]))
     except (OSError, TypeError, ValueError, RecursionError) as error:
         raise _report_failure(repr(error)) from error
-    if reason := str(answer.get("error", "")):
+    if reason := str(header.get("error", "")):
         raise Refused(_REFUSALS[reason]) if reason in _REFUSALS else _report_failure(reason)
-    return answer, rest
+    return header, jpeg_data
 
 
 def _run_decoder(job: Mapping[str, Any], body: bytes) -> bytes:

@@ -33,11 +33,11 @@ def _parse_time(tags: Mapping[str, Any]) -> datetime | None:
     """Return a photo's capture time from its EXIF values, assuming the local zone if none is given; None if
     invalid.
     """
-    written, offset = (str(tags.get(name, "")).strip("\0 ") for name in ("taken", "offset"))
+    timestamp, offset = (str(tags.get(name, "")).strip("\0 ") for name in ("taken", "offset"))
     with suppress(ValueError):
-        return datetime.strptime(written + offset, "%Y:%m:%d %H:%M:%S%z")
+        return datetime.strptime(timestamp + offset, "%Y:%m:%d %H:%M:%S%z")
     with suppress(ValueError):
-        return datetime.strptime(written, "%Y:%m:%d %H:%M:%S").replace(tzinfo=ZONE)
+        return datetime.strptime(timestamp, "%Y:%m:%d %H:%M:%S").replace(tzinfo=ZONE)
     return None  # for example, a clock that was never set
 
 

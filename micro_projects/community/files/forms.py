@@ -51,9 +51,11 @@ class UploadField(FileField):  # type: ignore[misc]
     def process_formdata(self, valuelist: list[Any]) -> None:
         """Use the newly chosen file, or else the one carried over from a preview or redisplayed form."""
         super().process_formdata(valuelist)
-        known = None if self.data else preview.kept_file(self.name)
-        if known and storage.store().parts(known["token"]):  # the daily sweep may have removed it
-            self._kept = Prepared.again(known)
+        saved_upload = None if self.data else preview.kept_file(self.name)
+        if saved_upload and storage.store().parts(
+            saved_upload["token"]
+        ):  # the daily sweep may have removed it
+            self._kept = Prepared.again(saved_upload)
             self.data = FileStorage(BytesIO(), self._kept.token)
 
     def pre_validate(self, form: Any) -> None:

@@ -48,10 +48,10 @@ def _left(now: datetime) -> list[str]:
 
     Shortly after a restore, only the destroyed ones.
     """
-    left = queries.left_over(_before())
-    if left and journal.was_done("log.succeed", now - SPARED):
-        return sorted(queries.destroyed().intersection(left))
-    return left
+    orphans = queries.left_over(_before())
+    if orphans and journal.was_done("log.succeed", now - SPARED):
+        return sorted(queries.destroyed().intersection(orphans))
+    return orphans
 
 
 def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
@@ -59,19 +59,19 @@ def sweep(due: Due, now: datetime, listed: Sequence[str] | None = None) -> None:
 
     `listed` is the result of a scan made before the write lock was taken.
     """
-    left = _listed(due) if listed is None else queries.without_row(listed)
-    once_written(lambda: _discard(left))
+    orphans = _listed(due) if listed is None else queries.without_row(listed)
+    once_written(lambda: _discard(orphans))
 
 
-def _discard(left: Sequence[str]) -> None:
+def _discard(orphans: Sequence[str]) -> None:
     """Delete these storage entries, logging any failure."""
     try:
-        for name in left:
+        for name in orphans:
             storage.discard_old(name)
     except OSError:
         log.exception("stored files without a row stay until tomorrow")
     else:
-        log.info("%d stored files without a row removed", len(left))
+        log.info("%d stored files without a row removed", len(orphans))
 
 
 def _before() -> float:

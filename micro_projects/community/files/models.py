@@ -23,7 +23,9 @@ class File(Base):
 
     __tablename__ = "file"
     __table_args__ = (
-        CheckConstraint(f"media IN ({', '.join(repr(one) for one in (PHOTO, *SUFFIXES))})", name="media"),
+        CheckConstraint(
+            f"media IN ({', '.join(repr(media_type) for media_type in (PHOTO, *SUFFIXES))})", name="media"
+        ),
         CheckConstraint("alt <> ''", name="alt"),
         CheckConstraint("(media = 'image/jpeg') = (width IS NOT NULL)", name="width"),
         Index("ix_file_unhashed", "id", sqlite_where=_UNHASHED, postgresql_where=_UNHASHED),

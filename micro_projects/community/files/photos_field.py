@@ -37,10 +37,10 @@ class PhotosField(MultipleFileField):  # type: ignore[misc]  # the library has n
 
     def pre_validate(self, form: Any) -> None:
         """Take over the photos of an earlier submission, then store the new ones."""
-        for name in (f"{self.name}-{n}" for n in range(self.limit)):
-            known = preview.kept_file(name)
-            if known and storage.store().parts(known["token"]):
-                self._keep(known.pop("filename"), Prepared.again(known))
+        for name in (f"{self.name}-{index}" for index in range(self.limit)):
+            saved_upload = preview.kept_file(name)
+            if saved_upload and storage.store().parts(saved_upload["token"]):
+                self._keep(saved_upload.pop("filename"), Prepared.again(saved_upload))
             elif request.form.get(name + preview.KEPT):
                 self.errors.append(_("先前选的文件放得太久，已经不在了；请重新选择。"))
         files = [file for file in self.data or () if isinstance(file, FileStorage) and file]

@@ -102,12 +102,14 @@ def prepare_table(stream: IO[bytes]) -> Prepared:
     body = stream.read(rules.MOST_BYTES + 1)
     require(len(body) <= rules.MOST_BYTES, rules.TOO_BIG)
     try:
-        with ZipFile(BytesIO(body)) as parts:
-            names = {one.lower() for one in parts.namelist()}
-    except (BadZipFile, ValueError) as broken:
-        raise Refused(rules.NOT_A_TABLE) from broken
-    programs = any("vbaproject" in name or "/activex/" in name or "/embeddings/" in name for name in names)
-    require("xl/workbook.xml" in names and not programs, rules.NOT_A_TABLE)
+        with ZipFile(BytesIO(body)) as archive:
+            names = {member.lower() for member in archive.namelist()}
+    except (BadZipFile, ValueError) as error:
+        raise Refused(rules.NOT_A_TABLE) from error
+    has_active_content = any(
+        "vbaproject" in name or "/activex/" in name or "/embeddings/" in name for name in names
+    )
+    require("xl/workbook.xml" in names and not has_active_content, rules.NOT_A_TABLE)
     return prepare_as(WORKBOOK, body)
 
 
@@ -130,9 +132,9 @@ def prepare_copy(photo: File) -> Prepared:
 
 def discard(*prepared: Prepared | None) -> None:
     """Delete stored uploads whose transaction failed, except those carried over from an earlier submission."""
-    for one in prepared:
-        if one is not None and not one.came_back:
-            storage.discard(one.token)
+    for upload in prepared:
+        if upload is not None and not upload.came_back:
+            storage.discard(upload.token)
 
 
 @contextmanager

@@ -48,9 +48,9 @@ def openable(token: str, by: Actor | None) -> File:
     The `select_sole_file_reader` hook can restrict even a public file to one person.
     """
     row: File
-    row, only_for = require_found(db.session.execute(*_with_only_for(token)).first(), rules.NO_FILE)
-    if only_for is not None:
-        require(by is not None and by.person_id == only_for, rules.NO_FILE)
+    row, sole_reader_id = require_found(db.session.execute(*_with_only_for(token)).first(), rules.NO_FILE)
+    if sole_reader_id is not None:
+        require(by is not None and by.person_id == sole_reader_id, rules.NO_FILE)
     else:
         require(row.public or (by is not None and _may_open(by, row)), rules.NO_FILE)
     return row
@@ -109,7 +109,7 @@ def _of_former_office(by: Actor, row: File) -> bool:
 
 def by_ids(ids: Iterable[int | None]) -> dict[int, File]:
     """Return files by id in one query, ignoring None ids."""
-    wanted = {i for i in ids if i is not None}
+    wanted = {file_id for file_id in ids if file_id is not None}
     if not wanted:
         return {}
     return {row.id: row for row in db.session.scalars(*_by_ids(list(wanted)))}
@@ -171,10 +171,12 @@ def left_over(before: float) -> list[str]:
 
 def without_row(names: Sequence[str]) -> list[str]:
     """Return those of the storage `names` that have no file row, or whose file was destroyed."""
-    some = (names[start : start + 500] for start in range(0, len(names), 500))
-    kept = select(File.token).where(File.sealed_alt.is_distinct_from(""))
-    named = {token for part in some for token in db.session.scalars(kept.where(File.token.in_(part)))}
-    return [name for name in names if name not in named]
+    batches = (names[start : start + 500] for start in range(0, len(names), 500))
+    query = select(File.token).where(File.sealed_alt.is_distinct_from(""))
+    recorded = {
+        token for batch in batches for token in db.session.scalars(query.where(File.token.in_(batch)))
+    }
+    return [name for name in names if name not in recorded]
 
 
 def destroyed() -> set[str]:

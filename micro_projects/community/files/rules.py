@@ -115,7 +115,7 @@ def active_pdf(body: bytes) -> bool:
 
     Compressed ones are missed, so PDFs are download-only.
     """
-    return any(word in body for word in _ACTIVE)
+    return any(marker in body for marker in _ACTIVE)
 
 
 def shown_size(width: int, height: int, at_most: int) -> tuple[int, int]:

@@ -21,11 +21,11 @@ def new_token() -> str:
 def store() -> stores.Store:
     """Return the STORAGE_URL backend, cached per process so that connections do not cross a fork."""
     key = f"storage of {os.getpid()}"
-    made: stores.Store | None = current_app.extensions.get(key)
-    if made is None:
+    backend: stores.Store | None = current_app.extensions.get(key)
+    if backend is None:
         settings = current_app.extensions["settings"]
-        made = current_app.extensions[key] = stores.at(settings.storage_url, settings)
-    return made
+        backend = current_app.extensions[key] = stores.at(settings.storage_url, settings)
+    return backend
 
 
 def folder(token: str) -> Path:

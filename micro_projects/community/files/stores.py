@@ -92,17 +92,17 @@ class Folder:
     def write(self, token: str, bodies: Mapping[str, bytes]) -> None:
         """Write and sync a file's parts in a temporary directory, then rename it into place."""
         target = self.place(token)
-        making = target.with_name(f".{target.name}")
-        shutil.rmtree(making, ignore_errors=True)  # left by an interrupted copy
-        making.mkdir(parents=True)
+        staging = target.with_name(f".{target.name}")
+        shutil.rmtree(staging, ignore_errors=True)  # left by an interrupted copy
+        staging.mkdir(parents=True)
         for name, body in bodies.items():
-            with (making / name).open("xb") as part:
+            with (staging / name).open("xb") as part:
                 part.write(body)
                 part.flush()
                 os.fsync(part.fileno())
-        making.rename(target)
-        for kept in (target, target.parent):
-            _sync(kept)
+        staging.rename(target)
+        for directory in (target, target.parent):
+            _sync(directory)
 
     def read(self, token: str, name: str) -> bytes:
         """Return the content of one part (a photo size or ``document``) of an upload.
@@ -122,8 +122,8 @@ class Folder:
         """Return the sorted names of an upload's stored parts (photo sizes or ``document``); empty if it does not
         exist.
         """
-        place = self.place(token)
-        return sorted(part.name for part in place.iterdir()) if place.is_dir() else []
+        directory = self.place(token)
+        return sorted(part.name for part in directory.iterdir()) if directory.is_dir() else []
 
     def discard(self, token: str) -> None:
         """Delete a file's directory, if it exists."""
@@ -131,18 +131,18 @@ class Folder:
 
     def tokens(self) -> Iterator[str]:
         """Iterate over the tokens of the completely written files."""
-        return (place.name for place in self._places() if TOKEN.fullmatch(place.name))
+        return (directory.name for directory in self._places() if TOKEN.fullmatch(directory.name))
 
     def old(self, before: float) -> Iterator[str]:
         """Yield the directories last modified before the Unix time `before`; half-written ones start with a dot."""
-        for place in self._places():
-            if TOKEN.fullmatch(place.name.removeprefix(".")) and place.stat().st_mtime < before:
-                yield place.name
+        for directory in self._places():
+            if TOKEN.fullmatch(directory.name.removeprefix(".")) and directory.stat().st_mtime < before:
+                yield directory.name
 
     def discard_old(self, name: str) -> None:
         """Delete the directory of a stored or half-written upload by its name, as listed by `old`."""
-        place = self.place(name.removeprefix("."))
-        shutil.rmtree(place.with_name(name), ignore_errors=True)
+        directory = self.place(name.removeprefix("."))
+        shutil.rmtree(directory.with_name(name), ignore_errors=True)
 
     def fault(self) -> str:
         """Return "" (no fault): directories are created on demand, and `doctor` checks the disk."""
@@ -150,9 +150,9 @@ class Folder:
 
     def _places(self) -> Iterator[Path]:
         """Yield the directory of every stored or half-written file."""
-        for shelf in self.root.iterdir() if self.root.is_dir() else ():
-            if shelf.is_dir() and len(shelf.name) == 2:
-                yield from shelf.iterdir()
+        for prefix_directory in self.root.iterdir() if self.root.is_dir() else ():
+            if prefix_directory.is_dir() and len(prefix_directory.name) == 2:
+                yield from prefix_directory.iterdir()
 
 
 def _sync(directory: Path) -> None:
@@ -183,12 +183,12 @@ class Bucket:
     def read(self, token: str, name: str) -> bytes:
         """Download one part of a file. Raises `FileNotFoundError` if it is missing."""
         with self._asking():
-            answer = self._client.get_object(self.name, self._key(token) + name)
+            response = self._client.get_object(self.name, self._key(token) + name)
             try:
-                return bytes(answer.read())
+                return bytes(response.read())
             finally:
-                answer.close()
-                answer.release_conn()
+                response.close()
+                response.release_conn()
 
     def sendable(self, token: str, name: str) -> BytesIO:
         """Return a part as an in-memory stream. Browsers are not sent to the bucket, as access is checked here."""
@@ -196,7 +196,7 @@ class Bucket:
 
     def parts(self, token: str) -> list[str]:
         """Return the sorted names of an upload's objects (photo sizes or ``document``); empty if it does not exist."""
-        return sorted(one.object_name.rpartition("/")[2] for one in self._listed(self._key(token)))
+        return sorted(entry.object_name.rpartition("/")[2] for entry in self._listed(self._key(token)))
 
     def discard(self, token: str) -> None:
         """Delete all objects of a file."""
@@ -219,31 +219,31 @@ class Bucket:
 
     def fault(self) -> str:
         """Return why the bucket is unusable (missing settings, unreachable or nonexistent), or "" if it works."""
-        told = self._settings
-        if not (told.storage_endpoint and told.storage_key and told.storage_secret):
+        settings = self._settings
+        if not (settings.storage_endpoint and settings.storage_key and settings.storage_secret):
             return f"{self.url} needs MICRO_PROJECTS_STORAGE_ENDPOINT, MICRO_PROJECTS_STORAGE_KEY and its _SECRET"
         try:
             with self._asking():
-                there = self._client.bucket_exists(self.name)
+                bucket_exists = self._client.bucket_exists(self.name)
         except OSError as error:
             return str(error.strerror)
         except ValueError as error:  # the client rejected the bucket name or port
             return f"{self.url}: {error}"
-        return "" if there else f"there is no bucket {self.name} at {told.storage_endpoint}"
+        return "" if bucket_exists else f"there is no bucket {self.name} at {settings.storage_endpoint}"
 
     def _touched(self) -> dict[str, float]:
         """Return the latest modification time of each token's objects."""
-        found: dict[str, float] = {}
-        for one in self._listed(self._prefix):
-            token = f"/{one.object_name}".split("/")[-2]
+        modified_at: dict[str, float] = {}
+        for entry in self._listed(self._prefix):
+            token = f"/{entry.object_name}".split("/")[-2]
             if TOKEN.fullmatch(token):
-                found[token] = max(found.get(token, 0.0), one.last_modified.timestamp())
-        return found
+                modified_at[token] = max(modified_at.get(token, 0.0), entry.last_modified.timestamp())
+        return modified_at
 
-    def _listed(self, below: str) -> list[Any]:
+    def _listed(self, prefix: str) -> list[Any]:
         """Return all objects under a key prefix."""
         with self._asking():
-            return list(self._client.list_objects(self.name, below, recursive=True))
+            return list(self._client.list_objects(self.name, prefix, recursive=True))
 
     def _key(self, token: str) -> str:
         """Return the key prefix of a file's parts."""
@@ -255,14 +255,14 @@ class Bucket:
         import urllib3
         from minio import Minio
 
-        told = self._settings
-        server = urlsplit(told.storage_endpoint)
+        settings = self._settings
+        server = urlsplit(settings.storage_endpoint)
         client = Minio(
             server.netloc,
-            access_key=told.storage_key,
-            secret_key=told.storage_secret,
+            access_key=settings.storage_key,
+            secret_key=settings.storage_secret,
             secure=server.scheme == "https",
-            region=told.storage_region,
+            region=settings.storage_region,
             http_client=urllib3.PoolManager(
                 timeout=urllib3.Timeout(connect=5, read=30),
                 maxsize=8,
@@ -270,9 +270,9 @@ class Bucket:
             ),
         )
         # The client recognises AWS and Aliyun itself. Tencent COS refuses path style for buckets made since 2024.
-        if told.storage_addressing == "path":
+        if settings.storage_addressing == "path":
             client.disable_virtual_style_endpoint()  # type: ignore[no-untyped-call]
-        elif told.storage_addressing == "virtual" or (server.hostname or "").endswith(_COS_DOMAINS):
+        elif settings.storage_addressing == "virtual" or (server.hostname or "").endswith(_COS_DOMAINS):
             client.enable_virtual_style_endpoint()  # type: ignore[no-untyped-call]
         return client
 
@@ -287,5 +287,5 @@ class Bucket:
         except (MinioException, HTTPError) as error:
             if isinstance(error, S3Error) and error.code == "NoSuchKey":
                 raise FileNotFoundError(errno.ENOENT, "no such part", self.url) from error
-            said = error.message if isinstance(error, S3Error) else str(error)
-            raise OSError(errno.EIO, f"{self.url}: {said}") from error
+            message = error.message if isinstance(error, S3Error) else str(error)
+            raise OSError(errno.EIO, f"{self.url}: {message}") from error

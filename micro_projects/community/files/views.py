@@ -57,8 +57,8 @@ def _unless_kept(row: File, part: str) -> Response:
         return Response(status=304, headers={"ETag": f'"{etag}"'})
     try:
         body = storage.sendable(row.token, part)
-    except FileNotFoundError as gone:
-        raise Refused(rules.NO_FILE) from gone
+    except FileNotFoundError as error:
+        raise Refused(rules.NO_FILE) from error
     name = f"{'photo' if row.is_photo else 'document'}.{row.suffix}"
     return send_file(
         body, mimetype=row.media, as_attachment=not row.is_photo, download_name=name, etag=etag, max_age=None

@@ -59,7 +59,7 @@ def _row(
     by: Actor, act: str, ref: Subject | None, at: datetime, on_behalf_of: int | None, facts: dict[str, Any]
 ) -> dict[str, Any]:
     """Return the column values of an audit entry."""
-    where = belongs(ref, facts)
+    attribution = belongs(ref, facts)
     return {
         "at": at,
         "person_id": by.person_id,
@@ -67,8 +67,8 @@ def _row(
         "act": act,
         "subject_kind": ref.kind if ref else None,
         "subject_id": ref.id if ref else None,
-        "about_id": where.subject_id,
-        "place_id": where.place_id,
+        "about_id": attribution.subject_id,
+        "place_id": attribution.place_id,
         "facts": canonical.dump(facts).decode(),
     }
 
@@ -94,7 +94,11 @@ def _swap(model: Any) -> Update:
 def _flush_more_than_journal() -> None:
     """Flush pending changes unless they are only audit entries, which no trigger reads and which can be batched."""
     session = db.session()
-    if session.dirty or session.deleted or any(type(one) is not JournalEntry for one in session.new):
+    if (
+        session.dirty
+        or session.deleted
+        or any(type(instance) is not JournalEntry for instance in session.new)
+    ):
         session.flush()
 
 
@@ -117,8 +121,8 @@ def apply_transition(
 
 def move_each(rows: Iterable[HasState], machine: Machine, act: str, *, by: Actor, at: datetime) -> None:
     """Apply a transition to rows of one table in order, with one UPDATE per run of rows in the same state."""
-    for alike in [list(same) for _, same in groupby(rows, lambda one: one.state)]:
-        move_all(alike, machine, act, by=by, at=at)
+    for run in [list(group) for _, group in groupby(rows, lambda row: row.state)]:
+        move_all(run, machine, act, by=by, at=at)
 
 
 def move_all(
@@ -143,12 +147,12 @@ def move_all(
     target = machine.target(source, act)
     _flush_more_than_journal()
     keys = [cast(Any, row).id for row in rows]
-    step = {"the_rows": keys, "from_state": source, "to_state": target, "since": at}
-    changed = db.session.connection().execute(_swap(cast(Any, type(rows[0]))), step)
+    parameters = {"the_rows": keys, "from_state": source, "to_state": target, "since": at}
+    changed = db.session.connection().execute(_swap(cast(Any, type(rows[0]))), parameters)
     require(changed.rowcount == len(rows), WRONG_STATE, state=source, act=act)
     for row in rows:
         attributes.set_committed_value(row, "state", target)
         attributes.set_committed_value(row, "state_since", at)
-    said: dict[str, Any] = {"from": source, "to": target, **facts}
-    about = [(Subject(machine.kind, key), on_behalf_of) for key in keys]
-    write_each(by, f"{machine.kind}.{act}", about, at, **said)
+    audit_facts: dict[str, Any] = {"from": source, "to": target, **facts}
+    subjects = [(Subject(machine.kind, key), on_behalf_of) for key in keys]
+    write_each(by, f"{machine.kind}.{act}", subjects, at, **audit_facts)

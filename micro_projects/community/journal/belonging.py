@@ -45,24 +45,24 @@ def belongs(ref: Subject | None, facts: dict[str, Any]) -> Belongs:
     """Return the subject or area that an audit entry about `ref` belongs to, falling back to ``facts["place"]``."""
     if ref is not None and ref.kind in _subjects():
         return Belongs(ref.id)
-    found = Belongs()
+    attribution = Belongs()
     if ref is not None and ref.kind in _tables():
-        found = _leads(db.session.get(_tables()[ref.kind], ref.id))
-    elif ref is not None and (there := db.session.get(SubjectRow, ref.id)) and there.kind == ref.kind:
-        found = Belongs(ref.id)
+        attribution = _leads(db.session.get(_tables()[ref.kind], ref.id))
+    elif ref is not None and (subject := db.session.get(SubjectRow, ref.id)) and subject.kind == ref.kind:
+        attribution = Belongs(ref.id)
     place = facts.get("place")
-    return found if any(found) else Belongs(None, place if isinstance(place, int) else None)
+    return attribution if any(attribution) else Belongs(None, place if isinstance(place, int) else None)
 
 
 def _leads(row: Any) -> Belongs:
     """Follow a row's foreign keys to the nearest subject or area."""
-    for way in WAYS:
-        value = getattr(row, way, None)
+    for column_name in WAYS:
+        value = getattr(row, column_name, None)
         if value is None:
             continue
-        if way == "place_id":
+        if column_name == "place_id":
             return Belongs(None, value)
-        (key,) = row.__table__.columns[way].foreign_keys
+        (key,) = row.__table__.columns[column_name].foreign_keys
         table = key.column.table.name
         if table == "subject" or table in _subject_tables():
             return Belongs(value)
@@ -73,7 +73,7 @@ def _leads(row: Any) -> Belongs:
 @cache
 def _subjects() -> frozenset[str]:
     """Return the record kinds (proposal, project, ...) whose models extend the shared subject table."""
-    return frozenset(kind.KIND for kind in IsSubject.__subclasses__())
+    return frozenset(model.KIND for model in IsSubject.__subclasses__())
 
 
 @cache
@@ -85,7 +85,7 @@ def _by_table() -> dict[str, Any]:
 @cache
 def _subject_tables() -> frozenset[str]:
     """Return the names of the tables that extend the subject table."""
-    return frozenset(name for name, kind in _by_table().items() if issubclass(kind, IsSubject))
+    return frozenset(name for name, model in _by_table().items() if issubclass(model, IsSubject))
 
 
 @cache

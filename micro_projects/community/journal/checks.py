@@ -37,33 +37,33 @@ def transitions() -> Iterator[Finding]:
 
 def _life(machine: Machine, key: int, state: str, moves: list[Move]) -> Iterator[Finding]:
     """Yield findings where one row's audited transitions break its state machine or do not end at `state`."""
-    what = f"{machine.kind} {key}"
+    label = f"{machine.kind} {key}"
     if state not in machine.states:
-        yield Finding(STUCK, f"{what}: nothing leads out of {state!r}, the table does not know it")
+        yield Finding(STUCK, f"{label}: nothing leads out of {state!r}, the table does not know it")
         return
     first, reached = (moves[0][1], moves[-1][2]) if moves else (machine.start, machine.start)
     if first != machine.start:
-        yield Finding(TRANSITIONS, f"{what} began at {first}, not at {machine.start}")
+        yield Finding(TRANSITIONS, f"{label} began at {first}, not at {machine.start}")
     if state != reached:
-        yield Finding(TRANSITIONS, f"{what} is {state}, but its journal ends at {reached}")
-    for n, ((_, _, before, _), (act, source, _, _)) in enumerate(pairwise(moves), 1):
-        if source != before:
-            check = ONCE if act in {a for a, *_ in moves[:n]} else TRANSITIONS
-            yield Finding(check, f"{what}: {act} from {source} follows a step to {before}")
-    known = (*machine.steps, *machine.past)
+        yield Finding(TRANSITIONS, f"{label} is {state}, but its journal ends at {reached}")
+    for index, ((_, _, previous_target, _), (act, source, _, _)) in enumerate(pairwise(moves), 1):
+        if source != previous_target:
+            check = ONCE if act in {earlier_act for earlier_act, *_ in moves[:index]} else TRANSITIONS
+            yield Finding(check, f"{label}: {act} from {source} follows a step to {previous_target}")
+    steps = (*machine.steps, *machine.past)
     for act, source, target, person in moves:
-        allowed = [s for s in known if (s.act, s.source, s.target) == (act, source, target)]
+        allowed = [step for step in steps if (step.act, step.source, step.target) == (act, source, target)]
         if not allowed:
-            yield Finding(TRANSITIONS, f"{what}: the table has no {act} from {source} to {target}")
+            yield Finding(TRANSITIONS, f"{label}: the table has no {act} from {source} to {target}")
         elif person is None and machine.kind not in UNNAMED and not allowed[0].by & {CLOCK, "count"}:
-            yield Finding(CLOCKED, f"{what}: the clock took {act}, which is for {sorted(allowed[0].by)}")
+            yield Finding(CLOCKED, f"{label}: the clock took {act}, which is for {sorted(allowed[0].by)}")
 
 
 def _moves() -> dict[tuple[str, int], list[Move]]:
     """Return all audited state transitions as (action, source, target, person id), in order, by the record's (kind,
     id).
     """
-    found: dict[tuple[str, int], list[Move]] = defaultdict(list)
+    by_record: dict[tuple[str, int], list[Move]] = defaultdict(list)
     kinds = {machine.kind for machine in MACHINES.values()}
     query = select(
         JournalEntry.subject_kind,
@@ -75,13 +75,18 @@ def _moves() -> dict[tuple[str, int], list[Move]]:
     for kind, key, act, facts, person in db.session.execute(
         query.where(JournalEntry.subject_kind.in_(kinds), JournalEntry.facts.contains('"from":'))
     ):
-        known = canonical.load(facts.encode())
-        if isinstance(known, dict) and "from" in known and "to" in known and act.startswith(f"{kind}."):
+        parsed_facts = canonical.load(facts.encode())
+        if (
+            isinstance(parsed_facts, dict)
+            and "from" in parsed_facts
+            and "to" in parsed_facts
+            and act.startswith(f"{kind}.")
+        ):
             assert kind is not None
             assert key is not None
-            step = (act.removeprefix(f"{kind}."), str(known["from"]), str(known["to"]), person)
-            found[kind, key].append(step)
-    return found
+            step = (act.removeprefix(f"{kind}."), str(parsed_facts["from"]), str(parsed_facts["to"]), person)
+            by_record[kind, key].append(step)
+    return by_record
 
 
 CHECKS = (transitions,)

@@ -14,15 +14,17 @@ def of(subjects: Iterable[Subject]) -> dict[int, set[int]]:
     Kinds without a hook are omitted.
     """
     by_kind: dict[str, list[int]] = {}
-    for one in subjects:
-        by_kind.setdefault(one.kind, []).append(one.id)
-    found: dict[int, set[int]] = {}
+    for subject in subjects:
+        by_kind.setdefault(subject.kind, []).append(subject.id)
+    by_subject: dict[int, set[int]] = {}
     for kind, ids in by_kind.items():
         if len(ids) > 1 and journal_hooks.find_interested_people_in_bulk.is_implemented(kind):
-            found |= journal_hooks.find_interested_people_in_bulk(kind, ids)
+            by_subject |= journal_hooks.find_interested_people_in_bulk(kind, ids)
         elif journal_hooks.find_interested_people.is_implemented(kind):
-            found |= {one: set(journal_hooks.find_interested_people(kind, one)) for one in ids}
-    return found
+            by_subject |= {
+                subject_id: set(journal_hooks.find_interested_people(kind, subject_id)) for subject_id in ids
+            }
+    return by_subject
 
 
 def in_any(subjects: Iterable[Subject]) -> set[int]:

@@ -51,8 +51,8 @@ Day = date | LaterDay | BindParameter[date]
 
 def any_of(query: Select[*tuple[Any, ...]]) -> Exists:
     """Return an EXISTS condition that is true if `query` has any rows."""
-    one: ColumnElement[int] = literal_column("1")
-    return query.with_only_columns(one, maintain_column_froms=True).order_by(None).exists()
+    constant: ColumnElement[int] = literal_column("1")
+    return query.with_only_columns(constant, maintain_column_froms=True).order_by(None).exists()
 
 
 def parameter(name: str) -> BindParameter[Any]:
@@ -65,11 +65,11 @@ def parameter(name: str) -> BindParameter[Any]:
 def value(name: str, now: datetime) -> datetime | date:
     """Return the time or date that a placeholder name, such as ``at_m3600``, stands for at `now`."""
     kind, sign, seconds = name.partition("_m") if "_m" in name else name.partition("_p")
-    by = timedelta(seconds=int(seconds)) * (-1 if sign == "_m" else 1)
-    return now.astimezone(ZONE).date() + by if kind == "day" else now + by
+    offset = timedelta(seconds=int(seconds)) * (-1 if sign == "_m" else 1)
+    return now.astimezone(ZONE).date() + offset if kind == "day" else now + offset
 
 
-def _name(kind: str, by: timedelta) -> str:
+def _name(kind: str, offset: timedelta) -> str:
     """Return the parameter name for an offset, such as ``at_m3600`` for one hour ago."""
-    seconds = round(by.total_seconds())
+    seconds = round(offset.total_seconds())
     return f"{kind}_{'m' if seconds < 0 else 'p'}{abs(seconds)}"

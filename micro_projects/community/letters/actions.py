@@ -40,10 +40,10 @@ def press(people: Iterable[int | None], sentence: Sentence, url: str, now: datet
     """Send an urgent notification that others can trigger repeatedly, throttled: it is not urgent for recipients
     with an unread one from the last day.
     """
-    told = {one for one in people if one is not None}
-    lately = queries.pressed_since(told, sentence.msgid, now - timedelta(days=1))
-    send_notification(told - lately, sentence, url, now, at_once=True)
-    send_notification(lately, sentence, url, now)
+    recipients = {person_id for person_id in people if person_id is not None}
+    recently_alerted = queries.pressed_since(recipients, sentence.msgid, now - timedelta(days=1))
+    send_notification(recipients - recently_alerted, sentence, url, now, at_once=True)
+    send_notification(recently_alerted, sentence, url, now)
 
 
 def send_to_followers(ref: Subject, sentence: Sentence, now: datetime, *, told: Iterable[int] = ()) -> None:
@@ -57,18 +57,20 @@ def _write(
     url: str,
     subject_id: int | None,
     now: datetime,
-    least: int = rules.ORDINARY,
+    min_weight: int = rules.ORDINARY,
 ) -> None:
-    """Serialise and send a notification of at least weight `least`, or add it to the current batch."""
-    weight = max(least, rules.weight(sentence.facts, now))
+    """Serialise and send a notification of at least weight `min_weight`, or add it to the current batch."""
+    weight = max(min_weight, rules.weight(sentence.facts, now))
     if sentence.entry:  # store only a reference: notifications are immutable, and the entry may be redacted
         sentence = Sentence(rules.DISCLOSED, {"entry": sentence.entry})
-    kept = canonical.dump(sentence.kept()).decode()
-    message = _message(people, now, weight, msgid=sentence.msgid, facts=kept, url=url, subject_id=subject_id)
-    if (gathered := _gathered.get()) is None:
+    facts_json = canonical.dump(sentence.kept()).decode()
+    message = _message(
+        people, now, weight, msgid=sentence.msgid, facts=facts_json, url=url, subject_id=subject_id
+    )
+    if (batch := _gathered.get()) is None:
         _post([message])
     else:
-        gathered.append(message)
+        batch.append(message)
 
 
 def put(
@@ -90,32 +92,32 @@ class _Message(NamedTuple):
     said: dict[str, Any]
 
 
-def _message(people: Iterable[int | None], now: datetime, weight: int, **said: Any) -> _Message:
+def _message(people: Iterable[int | None], now: datetime, weight: int, **values: Any) -> _Message:
     """Build a pending notification, with a forwarding time if any delivery channel is configured."""
-    tell_at = rules.tell_at(weight, now, ZONE) if current_app.extensions["settings"].channels else None
-    said |= {"at": now, "weight": weight, "tell_at": tell_at}
-    return _Message(sorted({one for one in people if one is not None}), said)
+    forward_at = rules.tell_at(weight, now, ZONE) if current_app.extensions["settings"].channels else None
+    values |= {"at": now, "weight": weight, "tell_at": forward_at}
+    return _Message(sorted({person_id for person_id in people if person_id is not None}), values)
 
 
 def _post(messages: Iterable[_Message]) -> None:
     """Insert notifications directly up to `rules.IN_AN_ACT` recipients, and queue larger ones as mailings."""
-    at_once, later, room = [], [], rules.IN_AN_ACT
-    for one in messages:
-        if len(one.people) <= max(room, rules.FEW):
-            at_once.append(one)
-            room -= len(one.people)
+    immediate, mailings, room = [], [], rules.IN_AN_ACT
+    for message in messages:
+        if len(message.people) <= max(room, rules.FEW):
+            immediate.append(message)
+            room -= len(message.people)
             continue
-        for start in range(0, len(one.people), rules.IN_A_MAILING):
-            some = one.people[start : start + rules.IN_A_MAILING]
-            later.append(one.said | {"people": " ".join(map(str, some))})
-    _into_inboxes(at_once)
-    if later:
-        db.session.connection().execute(_LATER, later)
+        for start in range(0, len(message.people), rules.IN_A_MAILING):
+            recipients = message.people[start : start + rules.IN_A_MAILING]
+            mailings.append(message.said | {"people": " ".join(map(str, recipients))})
+    _into_inboxes(immediate)
+    if mailings:
+        db.session.connection().execute(_LATER, mailings)
 
 
 def _into_inboxes(messages: Iterable[_Message]) -> None:
     """Insert a `Letter` row for every recipient of these messages."""
-    if rows := [one.said | {"person_id": person} for one in messages for person in one.people]:
+    if rows := [message.said | {"person_id": person} for message in messages for person in message.people]:
         db.session.connection().execute(_PUT, rows)
 
 
@@ -124,8 +126,8 @@ def deliver_next() -> bool:
     oldest = select(func.min(Mailing.id)).scalar_subquery()
     row = db.session.execute(delete(_MAILING).where(_MAILING.c.id == oldest).returning(_MAILING)).first()
     if row is not None:
-        said = {name: value for name, value in row._asdict().items() if name not in ("id", "people")}
-        _into_inboxes([_Message([*map(int, row.people.split())], said)])
+        values = {name: value for name, value in row._asdict().items() if name not in ("id", "people")}
+        _into_inboxes([_Message([*map(int, row.people.split())], values)])
     return row is not None
 
 
@@ -200,9 +202,12 @@ def let_follow(people: Iterable[int | None], ref: Subject, now: datetime) -> Non
     """Subscribe people such as the author and supporters to a subject, except those who follow or once unfollowed
     it.
     """
-    known = {row.person_id for row in queries.list_follows(ref.id)}
-    new, since = sorted({p for p in people if p is not None} - known), bulk.encode_instant(now)
-    bulk.insert_rows(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new])
+    existing_ids = {row.person_id for row in queries.list_follows(ref.id)}
+    new_ids, since = (
+        sorted({person_id for person_id in people if person_id is not None} - existing_ids),
+        bulk.encode_instant(now),
+    )
+    bulk.insert_rows(Follow, "person_id subject_id since", [(person, ref.id, since) for person in new_ids])
 
 
 def hand_over_followers(old: Subject, new: Subject, now: datetime) -> None:

@@ -37,8 +37,8 @@ def group_by_subject(rows: Sequence[Shown]) -> list[Group]:
     groups: dict[str, Group] = {}
     for row, own_key in zip(rows, keys, strict=True):
         # News of a notice or session links to that, and names the proposal only by its title.
-        named = str(row.facts.get("title") or row.facts.get("subject"))
-        key = own_key if own_key in titles else by_title.get(named, own_key)
+        mentioned_title = str(row.facts.get("title") or row.facts.get("subject"))
+        key = own_key if own_key in titles else by_title.get(mentioned_title, own_key)
         group = groups.setdefault(key, Group(titles.get(key, "")))
         text = format_message(_(row.msgid), row.facts, language())
         group.messages.setdefault((text, urls[row.id]), []).append(row)

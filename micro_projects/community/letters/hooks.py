@@ -42,11 +42,13 @@ def mended(person_id: int, now: datetime) -> None:
 def on_notice(notice: Any, subjects: Sequence[Subject], now: datetime) -> None:
     """Notify the followers of a new notice's subjects, except interested parties, who are notified separately."""
     with queries.followers_of([ref.id for ref in subjects]), actions.batch_notifications():
-        concerned = [ref for ref in subjects if queries.followers(ref.id)]
-        titles, parts = queries.titles(concerned), interested.of(concerned)
-        for ref in concerned:
-            told = parts.get(ref.id, ())
-            actions.send_to_followers(ref, build_message(ON_NOTICE, title=titles[ref.id]), now, told=told)
+        followed_subjects = [ref for ref in subjects if queries.followers(ref.id)]
+        titles, interested_ids = queries.titles(followed_subjects), interested.of(followed_subjects)
+        for ref in followed_subjects:
+            already_notified = interested_ids.get(ref.id, ())
+            actions.send_to_followers(
+                ref, build_message(ON_NOTICE, title=titles[ref.id]), now, told=already_notified
+            )
 
 
 def moved(proposal: Any, act: str, now: datetime) -> None:
@@ -68,8 +70,8 @@ def follow_part(proposal: Any, actor: Actor | None, now: datetime) -> str:
 
 def waiting(person_id: Any) -> Any:
     """Return the SELECT that adds the unread notification count to the query that loads the signed-in user."""
-    waits = select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
-    return select(literal(UNREAD), waits.scalar_subquery(), literal(""), literal(0))
+    unread_count = select(func.count()).where(Letter.person_id == person_id, Letter.read_at.is_(None))
+    return select(literal(UNREAD), unread_count.scalar_subquery(), literal(""), literal(0))
 
 
 BINDINGS = (

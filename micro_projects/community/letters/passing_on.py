@@ -18,25 +18,27 @@ from micro_projects.web.i18n.messages import Sentence
 
 def without_address(person_ids: Sequence[int]) -> list[int]:
     """Return those of the people who have neither an active account nor an address on a configured channel."""
-    unread = codes.without_password(person_ids)
-    reached = codes.reached_by(unread, ADDRESSES)
-    return [one for one in unread if one not in reached]
+    passwordless_ids = codes.without_password(person_ids)
+    reached = codes.reached_by(passwordless_ids, ADDRESSES)
+    return [person_id for person_id in passwordless_ids if person_id not in reached]
 
 
 def unreached(person_ids: Sequence[int], place_id: int) -> dict[int, str]:
     """Return roll entry codes, by person id, for those of the people on the community's roll who cannot be
     notified.
     """
-    left = without_address(person_ids)
+    unreachable_ids = without_address(person_ids)
     query = select(RollEntry.person_id, RollEntry.code).where(
-        RollEntry.person_id.in_(left), RollEntry.place_id == place_id, RollEntry.removed_at.is_(None)
+        RollEntry.person_id.in_(unreachable_ids),
+        RollEntry.place_id == place_id,
+        RollEntry.removed_at.is_(None),
     )
-    return dict(db.session.execute(query).all()) if left else {}
+    return dict(db.session.execute(query).all()) if unreachable_ids else {}
 
 
 def ask_workers(path: str, told: Iterable[tuple[Sentence, str]], now: datetime) -> None:
     """Send each (message, URL) in `told` as an urgent notification to the community workers of the area at `path`."""
-    workers = [one.person_id for one in people.holders(path, now, ["worker"])]
+    workers = [holder.person_id for holder in people.holders(path, now, ["worker"])]
     with actions.batch_notifications():
         for sentence, url in told:
             actions.send_notification(workers, sentence, url, now, at_once=True)

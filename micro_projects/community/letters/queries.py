@@ -38,8 +38,8 @@ def _unread(person_id: int) -> Select[int]:
 def pressed_since(people: Collection[int], msgid: str, since: datetime) -> set[int]:
     """Return those of `people` who have an unread urgent notification with this message id from after `since`."""
     query = select(Letter.person_id).where(Letter.person_id.in_(people), Letter.read_at.is_(None))
-    same = (Letter.msgid == msgid, Letter.at > since, Letter.weight > rules.ORDINARY)
-    return set(db.session.scalars(query.where(*same)))
+    conditions = (Letter.msgid == msgid, Letter.at > since, Letter.weight > rules.ORDINARY)
+    return set(db.session.scalars(query.where(*conditions)))
 
 
 @cache
@@ -49,16 +49,16 @@ def words() -> dict[str, Label[str]]:
 
     Notifications from earlier releases hold a copy of the log entry's text instead of a reference.
     """
-    entered = letter_hooks.select_logged_message(Letter.subject_id, Letter.at, Letter.facts)
+    logged_columns = letter_hooks.select_logged_message(Letter.subject_id, Letter.at, Letter.facts)
     withheld = letter_hooks.select_message_withheld(Letter.subject_id, Letter.at, Letter.msgid, Letter.facts)
     return {
         column.key: case(
-            (Letter.msgid == rules.DISCLOSED, func.coalesce(there, instead)),
-            (withheld, instead),
+            (Letter.msgid == rules.DISCLOSED, func.coalesce(logged, fallback)),
+            (withheld, fallback),
             else_=column,
         ).label(column.key)
-        for column, there, instead in zip(
-            (Letter.msgid, Letter.facts), entered, (rules.WITHHELD, "{}"), strict=True
+        for column, logged, fallback in zip(
+            (Letter.msgid, Letter.facts), logged_columns, (rules.WITHHELD, "{}"), strict=True
         )
     }
 
@@ -91,9 +91,11 @@ class Shown(NamedTuple):
 
 def inbox(person_id: int, before: int, limit: int) -> Sequence[Shown]:
     """Return a person's notifications with ids below `before` (0: no limit), newest first."""
-    query, given = _inbox(person_id, limit)
-    rows = db.session.execute(query.where(Letter.id < before) if before else query, given)
-    return [Shown(r[0], r[1], r[2], canonical.load(r[3].encode()), r[4], r[5], r[6]) for r in rows]
+    query, parameters = _inbox(person_id, limit)
+    rows = db.session.execute(query.where(Letter.id < before) if before else query, parameters)
+    return [
+        Shown(row[0], row[1], row[2], canonical.load(row[3].encode()), row[4], row[5], row[6]) for row in rows
+    ]
 
 
 @built_once
@@ -119,14 +121,14 @@ def _inbox(person_id: int, limit: int) -> Select[*tuple[Any, ...]]:
 def titles(subjects: Iterable[Subject]) -> dict[int, str]:
     """Return display names by subject id: the title of a proposal or project, otherwise the code."""
     refs = list(subjects)
-    named: dict[int, str] = {}
+    title_by_id: dict[int, str] = {}
     for kind in {ref.kind for ref in refs} & {"proposal", "project"}:
-        known = letter_hooks.describe_subjects(kind, [ref.id for ref in refs if ref.kind == kind])
-        named |= {id_: one.title for id_, one in known.items()}
-    if others := [ref.id for ref in refs if ref.id not in named]:
+        descriptions = letter_hooks.describe_subjects(kind, [ref.id for ref in refs if ref.kind == kind])
+        title_by_id |= {id_: description.title for id_, description in descriptions.items()}
+    if others := [ref.id for ref in refs if ref.id not in title_by_id]:
         rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(others)))
-        named |= {row[0]: row[1] for row in rows}
-    return named
+        title_by_id |= {row[0]: row[1] for row in rows}
+    return title_by_id
 
 
 def pages(subject_ids: Collection[int]) -> dict[int, str]:
@@ -137,10 +139,10 @@ def pages(subject_ids: Collection[int]) -> dict[int, str]:
         select(SubjectRow.id, SubjectRow.kind).where(SubjectRow.id.in_(subject_ids))
     ).all()
     return {
-        id_: one.url
+        id_: description.url
         for kind in sorted({row.kind for row in rows})
         if letter_hooks.describe_subjects.is_implemented(kind)
-        for id_, one in letter_hooks.describe_subjects(
+        for id_, description in letter_hooks.describe_subjects(
             kind, [row.id for row in rows if row.kind == kind]
         ).items()
     }
@@ -170,13 +172,16 @@ def followers_of(subject_ids: Iterable[int]) -> Iterator[None]:
 @built_once
 def _select_follows(subject_ids: Sequence[int]) -> Select[int, Follow]:
     """Select each subject's subscriptions, oldest decision first. A proposal and its project share theirs."""
-    same = aliased(SubjectRow)
+    twin_subject = aliased(SubjectRow)
     other_kind = case({"proposal": "project", "project": "proposal"}, value=SubjectRow.kind)
     return (
         select(SubjectRow.id, Follow)
         .select_from(SubjectRow)
-        .join(same, (same.code == SubjectRow.code) & same.kind.in_([SubjectRow.kind, other_kind]))
-        .join(Follow, Follow.subject_id == same.id)
+        .join(
+            twin_subject,
+            (twin_subject.code == SubjectRow.code) & twin_subject.kind.in_([SubjectRow.kind, other_kind]),
+        )
+        .join(Follow, Follow.subject_id == twin_subject.id)
         .where(SubjectRow.id.in_(subject_ids))
         .order_by(func.coalesce(Follow.stopped_at, Follow.since), Follow.subject_id)
     )
@@ -184,19 +189,19 @@ def _select_follows(subject_ids: Sequence[int]) -> Select[int, Follow]:
 
 def _load_followers(subject_ids: Sequence[int]) -> dict[int, set[int]]:
     """Return the current followers by subject id. Where a person has two subscriptions, the later decision counts."""
-    found: dict[int, set[int]] = {one: set() for one in subject_ids}
+    by_subject: dict[int, set[int]] = {id_: set() for id_ in subject_ids}
     for subject_id, row in db.session.execute(*_select_follows(subject_ids)):
         if row.stopped_at is None:
-            found[subject_id].add(row.person_id)
+            by_subject[subject_id].add(row.person_id)
         else:
-            found[subject_id].discard(row.person_id)
-    return found
+            by_subject[subject_id].discard(row.person_id)
+    return by_subject
 
 
 def followers(subject_id: int) -> set[int]:
     """Return the ids of the people who currently follow a subject."""
-    if (known := _asked.get().get(subject_id)) is not None:
-        return known
+    if (preloaded := _asked.get().get(subject_id)) is not None:
+        return preloaded
     return _load_followers([subject_id])[subject_id]
 
 
@@ -219,8 +224,11 @@ def find_titles(codes: Collection[str]) -> dict[str, str]:
     query = select(SubjectRow.id, SubjectRow.code).where(
         SubjectRow.kind == "proposal", SubjectRow.code.in_(codes)
     )
-    found = dict(db.session.execute(query).all()) if codes else {}
-    return {found[id_]: title for id_, title in titles(Subject("proposal", id_) for id_ in found).items()}
+    code_by_id = dict(db.session.execute(query).all()) if codes else {}
+    return {
+        code_by_id[id_]: title
+        for id_, title in titles(Subject("proposal", id_) for id_ in code_by_id).items()
+    }
 
 
 def list_urls(letter_ids: Collection[int]) -> dict[int, str]:

@@ -33,18 +33,18 @@ def weight(facts: Mapping[str, Any], now: datetime) -> int:
     """Return a notification's priority: `DEADLINE` if its placeholder values include a future time, else
     `ORDINARY`.
     """
-    named = (
-        datetime.fromisoformat(v["moment"]) if isinstance(v, dict) and "moment" in v else v
-        for v in facts.values()
+    values = (
+        datetime.fromisoformat(value["moment"]) if isinstance(value, dict) and "moment" in value else value
+        for value in facts.values()
     )
-    return DEADLINE if any(isinstance(v, datetime) and v > now for v in named) else ORDINARY
+    return DEADLINE if any(isinstance(value, datetime) and value > now for value in values) else ORDINARY
 
 
 def names_a_day(facts: Mapping[str, Any], today: date) -> bool:
     """Return whether the message's facts include a date from `today` on; a deadline for direct recipients, but not
     followers.
     """
-    days = (v["day"] for v in facts.values() if isinstance(v, dict) and "day" in v)
+    days = (value["day"] for value in facts.values() if isinstance(value, dict) and "day" in value)
     return any(datetime.fromisoformat(day).date() >= today for day in days)
 
 

@@ -27,11 +27,11 @@ PAGE_SIZE = 100
 def inbox() -> Any:
     """Show a resident's open tasks, then the user's notifications by subject."""
     rows = queries.inbox(get_actor().id, paging.after_id(), PAGE_SIZE + 1)
-    shown = paging.page(rows, lambda row: row.id, PAGE_SIZE)
+    page = paging.page(rows, lambda row: row.id, PAGE_SIZE)
     return render_template(
         "community/inbox.html",
-        page=shown,
-        groups=group_by_subject(shown.rows),
+        page=page,
+        groups=group_by_subject(page.rows),
         unread=queries.unread(get_actor().id),
         after=paging.after(),
     )
@@ -41,23 +41,23 @@ def inbox() -> Any:
 @allow("letters.mark_read")
 def open_letter(number: int) -> Any:
     """Mark a notification and the rest of its ``group`` as read, and redirect to its target."""
-    group = [parse_integer(one) or 0 for one in request.form.get("group", "").split()[:PAGE_SIZE]]
+    group = [parse_integer(raw_id) or 0 for raw_id in request.form.get("group", "").split()[:PAGE_SIZE]]
     with begin_write() as now:
-        letter = queries.letter(get_actor().id, number)
-        actions.mark_read(get_actor(), letter, now)
+        notification = queries.letter(get_actor().id, number)
+        actions.mark_read(get_actor(), notification, now)
         actions.mark_group_read(get_actor(), group, now)
-    if letter.url or letter.subject_id is None:
-        return redirect(same_site(letter.url, url_for("letters.inbox")), 303)
-    return redirect(_where(queries.subject(letter.subject_id)), 303)
+    if notification.url or notification.subject_id is None:
+        return redirect(same_site(notification.url, url_for("letters.inbox")), 303)
+    return redirect(_where(queries.subject(notification.subject_id)), 303)
 
 
 @bp.post("/letters/read")
 @allow("letters.mark_read")
 def read_all() -> Any:
     """Mark all notifications as read, up to the newest one that the page showed."""
-    typed = request.form.get("up_to", "")
+    raw_id = request.form.get("up_to", "")
     with begin_write() as now:
-        actions.mark_all_read(get_actor(), parse_integer(typed) or 0, now)
+        actions.mark_all_read(get_actor(), parse_integer(raw_id) or 0, now)
     return redirect(url_for("letters.inbox"), 303)
 
 
@@ -88,9 +88,9 @@ def _back(subject: SubjectRow) -> str:
 
 def _where(subject: SubjectRow) -> str:
     """Return the URL of a subject's page, or of the inbox if it has none."""
-    known = (
+    descriptions = (
         letter_hooks.describe_subjects(subject.kind, [subject.id])
         if letter_hooks.describe_subjects.is_implemented(subject.kind)
         else {}
     )
-    return str(known[subject.id].url) if subject.id in known else url_for("letters.inbox")
+    return str(descriptions[subject.id].url) if subject.id in descriptions else url_for("letters.inbox")

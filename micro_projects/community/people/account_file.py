@@ -94,76 +94,95 @@ def read(
 
     `taken` holds existing logins, and `grids` maps grid ids to community ids.
     """
-    words = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
+    role_by_label = {**{key: key for key in ROLES}, **{name: key for key, name in ROLES.items()}}
     roles, areas = [name for key, name in ROLES.items() if key not in BY_SEATS], list(places)
-    good: list[RoleLine] = []
+    valid_lines: list[RoleLine] = []
     faults: list[Fault] = []
-    first: dict[tuple[str, str], tuple[str, int]] = {}
+    first_seen: dict[tuple[str, str], tuple[str, int]] = {}
     for row in rows:
         cells = row.cells
         name, login = harmless(cells.get("name", "")), cells.get("login", "").lower()
         role, place = cells.get("role", ""), cells.get("place", "")
         from_on, until_on = _day(cells.get("from")), _day(cells.get("until"))
-        number = cells.get("national_id", "")
+        national_id = cells.get("national_id", "")
         checks: tuple[tuple[bool, str, dict[str, object]], ...] = (
             (not 0 < len(name) <= 40, _NAME, {}),
             (bool(login) and not _LOGIN_FORM.fullmatch(login), _LOGIN, {}),
             (login in taken, _TAKEN, {"login": login}),
-            _otherwise(first, _OTHER, login, name, row.line),
-            _otherwise(first, _OTHER_NUMBER, login, number, row.line),
-            _otherwise(first, _TWO_NAMES, number, plain(name), row.line),
-            (role not in words, _ROLE, {"role": role[:40]}),
-            (words.get(role) in BY_SEATS, _SEAT, {"role": role[:40]}),
+            _otherwise(first_seen, _OTHER, login, name, row.line),
+            _otherwise(first_seen, _OTHER_NUMBER, login, national_id, row.line),
+            _otherwise(first_seen, _TWO_NAMES, national_id, plain(name), row.line),
+            (role not in role_by_label, _ROLE, {"role": role[:40]}),
+            (role_by_label.get(role) in BY_SEATS, _SEAT, {"role": role[:40]}),
             (place not in places, _PLACE, {"place": place[:40], "known": "、".join(areas[:40])}),
             (from_on is None or (until_on is None and bool(cells.get("until"))), _DAY, {}),
             (bool(from_on and until_on and until_on < from_on), _TERM, {}),
         )
         unknown = {_ROLE: ("role", role, roles), _PLACE: ("place", place, areas)}
-        wrong = [
-            Fault(row.line, why, facts, *unknown.get(why, ("", "", ()))) for bad, why, facts in checks if bad
+        row_faults = [
+            Fault(row.line, message, facts, *unknown.get(message, ("", "", ())))
+            for failed, message, facts in checks
+            if failed
         ]
-        faults += wrong
-        if not wrong and from_on is not None:
-            told = (number, cells.get("phone", ""))
-            within = (grids or {}).get(places[place], places[place])
-            good.append(RoleLine(name, login, words[role], places[place], from_on, until_on, *told, within))
-    return good, faults
+        faults += row_faults
+        if not row_faults and from_on is not None:
+            identifiers = (national_id, cells.get("phone", ""))
+            community_id = (grids or {}).get(places[place], places[place])
+            valid_lines.append(
+                RoleLine(
+                    name,
+                    login,
+                    role_by_label[role],
+                    places[place],
+                    from_on,
+                    until_on,
+                    *identifiers,
+                    community_id,
+                )
+            )
+    return valid_lines, faults
 
 
 def _otherwise(
-    first: dict[tuple[str, str], tuple[str, int]], why: str, of: str, said: str, line: int
+    first_seen: dict[tuple[str, str], tuple[str, int]], message: str, key: str, value: str, line: int
 ) -> tuple[bool, str, dict[str, object]]:
-    """Check that a staff file gives the login or ID number `of` the same value `said` as on its first row,
-    remembered in `first`; return (conflicts, message, message values).
+    """Check that a staff file gives the login or ID number `key` the same value `value` as on its first row,
+    remembered in `first_seen`; return (conflicts, message, message values).
     """
-    before, at = first.setdefault((why, of), (said, line)) if of and said else (said, line)
-    return before != said, why, {"other": at}
+    first_value, first_line = (
+        first_seen.setdefault((message, key), (value, line)) if key and value else (value, line)
+    )
+    return first_value != value, message, {"other": first_line}
 
 
 def namesakes(lines: Iterable[RoleLine]) -> dict[str, tuple[int, int]]:
     """Return (row count, assumed number of people) for each name on several rows without a login, ID number or
     phone.
     """
-    of: dict[str, list[int]] = {}
+    places_by_name: dict[str, list[int]] = {}
     for line in lines:
         if not (line.login or line.national_id or line.phone):
-            of.setdefault(line.name, []).append(line.within)
-    return {name: (len(where), len(set(where))) for name, where in of.items() if len(where) > 1}
+            places_by_name.setdefault(line.name, []).append(line.within)
+    return {
+        name: (len(place_ids), len(set(place_ids)))
+        for name, place_ids in places_by_name.items()
+        if len(place_ids) > 1
+    }
 
 
 def in_turns(lines: Iterable[RoleLine]) -> Iterator[list[RoleLine]]:
     """Split a staff file's lines into batches for short transactions, with each person's lines in one batch."""
-    of: dict[tuple[str, ...], list[RoleLine]] = {}
+    by_person: dict[tuple[str, ...], list[RoleLine]] = {}
     for line in lines:
-        of.setdefault(line.same, []).append(line)
-    turn: list[RoleLine] = []
-    for theirs in of.values():
-        if turn and len(turn) + len(theirs) > TURN:
-            yield turn
-            turn = []
-        turn += theirs
-    if turn:
-        yield turn
+        by_person.setdefault(line.same, []).append(line)
+    batch: list[RoleLine] = []
+    for person_lines in by_person.values():
+        if batch and len(batch) + len(person_lines) > TURN:
+            yield batch
+            batch = []
+        batch += person_lines
+    if batch:
+        yield batch
 
 
 def _day(cell: object) -> date | None:

@@ -44,8 +44,8 @@ def _person(by: Actor, line: RoleLine, hashes: Mapping[str, str], now: datetime)
     """Find or create the person of a staff file line, and their account if the line has a login; return the person
     id.
     """
-    said = Newcomer(line.name, line.national_id, line.phone)
-    person_id = person_for(by, said, now)
+    newcomer = Newcomer(line.name, line.national_id, line.phone)
+    person_id = person_for(by, newcomer, now)
     if line.login and db.session.get(Account, person_id) is None:
         person = db.session.get_one(Person, person_id)
         actions.make_account(by, line.place_id, person, line.login, hashes.get(line.login, ""), now)

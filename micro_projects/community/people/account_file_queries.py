@@ -30,26 +30,32 @@ def there_already(lines: Sequence[RoleLine]) -> dict[RoleLine, int]:
     )
     holders: defaultdict[tuple[object, ...], dict[object, int]] = defaultdict(dict)
     rows = db.session.execute(query).all()
-    real = queries.secrets(list({row[0] for row in rows if is_masked(row[1])}), "name")
-    for person_id, shown, login, *of in rows:
-        name = real.get(person_id, shown)
-        holders[tuple(of)].update(dict.fromkeys((person_id, (name, ""), (name, login)), person_id))
-    found = {}
-    for line, known in zip(lines, match_people(lines), strict=True):
-        who = known if line.national_id or line.phone else (line.name, line.login)
-        if holder := holders[line.role, line.place_id, line.from_on, line.until_on].get(who):
-            found[line] = holder
-    return found
+    real_names = queries.secrets(list({row[0] for row in rows if is_masked(row[1])}), "name")
+    for person_id, display_name, login, *role_term in rows:
+        name = real_names.get(person_id, display_name)
+        holders[tuple(role_term)].update(dict.fromkeys((person_id, (name, ""), (name, login)), person_id))
+    holder_by_line = {}
+    for line, matched_id in zip(lines, match_people(lines), strict=True):
+        person_key = matched_id if line.national_id or line.phone else (line.name, line.login)
+        if holder := holders[line.role, line.place_id, line.from_on, line.until_on].get(person_key):
+            holder_by_line[line] = holder
+    return holder_by_line
 
 
 def of_strangers(lines: Sequence[RoleLine]) -> set[str]:
     """Return the lines' ID numbers that are registered under a clearly different name."""
     numbers: set[str] = set()
     for start in range(0, len(lines), AT_ONCE):
-        typed = {line.national_id: line.name for line in lines[start : start + AT_ONCE] if line.national_id}
-        known = queries.known(list(typed))
-        names = queries.secrets(list(known.values()), "name")
-        numbers |= {one for one in known if not may_be_one_name(typed[one], names.get(known[one], ""))}
+        name_by_number = {
+            line.national_id: line.name for line in lines[start : start + AT_ONCE] if line.national_id
+        }
+        person_by_number = queries.known(list(name_by_number))
+        names = queries.secrets(list(person_by_number.values()), "name")
+        numbers |= {
+            number
+            for number in person_by_number
+            if not may_be_one_name(name_by_number[number], names.get(person_by_number[number], ""))
+        }
     return numbers
 
 
@@ -58,6 +64,6 @@ def own_logins(there: Mapping[RoleLine, int]) -> set[str]:
     that same person.
     """
     query = select(Account.login, Account.person_id).where(Account.login.in_({line.login for line in there}))
-    whose = {row.login: row.person_id for row in db.session.execute(query)}
-    others = {line.login for line, person_id in there.items() if whose.get(line.login) != person_id}
-    return whose.keys() - others
+    owner_by_login = {row.login: row.person_id for row in db.session.execute(query)}
+    others = {line.login for line, person_id in there.items() if owner_by_login.get(line.login) != person_id}
+    return owner_by_login.keys() - others

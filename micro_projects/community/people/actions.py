@@ -63,12 +63,12 @@ def hash_if_strong(password: str) -> str:
 
 def password_fits(account: Account | None, password: str) -> bool:
     """Return whether the password is the account's. It takes equally long if there is no account or no password."""
-    kept = account.password_hash if account else ""
+    stored_hash = account.password_hash if account else ""
     try:
-        _HASHER.verify(kept or _NOBODY, password)
+        _HASHER.verify(stored_hash or _NOBODY, password)
     except (VerifyMismatchError, InvalidHashError):
         return False
-    return bool(kept)
+    return bool(stored_hash)
 
 
 def note_attempt(login: str, address: str, now: datetime) -> None:
@@ -78,9 +78,9 @@ def note_attempt(login: str, address: str, now: datetime) -> None:
 
 def record_attempts(keys: Iterable[bytes], now: datetime) -> None:
     """Record a rate-limited attempt under each key, and delete some expired records."""
-    old = select(SignInAttempt.id).where(SignInAttempt.at < now - rules.WINDOW).order_by(SignInAttempt.at)
+    expired = select(SignInAttempt.id).where(SignInAttempt.at < now - rules.WINDOW).order_by(SignInAttempt.at)
     db.session.execute(
-        delete(SignInAttempt).where(SignInAttempt.id.in_(old.limit(rules.FORGOTTEN))),
+        delete(SignInAttempt).where(SignInAttempt.id.in_(expired.limit(rules.FORGOTTEN))),
         execution_options={"synchronize_session": False},
     )
     db.session.add_all(SignInAttempt(key=key, at=now) for key in keys)
@@ -284,10 +284,10 @@ def end_role(by: Actor, place: Place, holding: RoleHolding, on: date, now: datet
     require(on >= holding.from_on, rules.WRONG_TERM)
     require(holding.until_on is None or on <= holding.until_on, rules.ENDED_ALREADY)
     if holding.role == "admin" and place.parent_id is None:
-        left = max(on, now.astimezone(ZONE).date())
-        before = min(holding.until_on or date.max, left + rules.SUCCEEDED)
-        alone = office_queries.first_day_alone(holding, left, before)
-        require(alone is None, rules.LAST_ADMINISTRATOR, day=alone)
+        ends_on = max(on, now.astimezone(ZONE).date())
+        before = min(holding.until_on or date.max, ends_on + rules.SUCCEEDED)
+        uncovered_day = office_queries.first_day_alone(holding, ends_on, before)
+        require(uncovered_day is None, rules.LAST_ADMINISTRATOR, day=uncovered_day)
     holding.until_on = on
     journal.write_audit_entry(
         by, "people.end_role", None, now, person=holding.person_id, role=holding.role, place=place.id

@@ -24,20 +24,22 @@ def may_be_one_name(typed: str, known: str) -> bool:
 
     Names of equal length must also share their pinyin initials, since siblings often differ in one character.
     """
-    one, other = bare(typed).replace("某", ""), bare(known).replace("某", "")  # zh only
-    agree = sum(block.size for block in SequenceMatcher(None, one, other).get_matching_blocks())
-    rare = 0
-    if not (one + other).isascii():  # GB 2312 encodes only the common simplified characters
-        rare = max(sum(len(c.encode("gb2312", "ignore")) < 2 for c in name) for name in (one, other))
-    if one and other and 2 * (agree + rare) <= min(len(one), len(other)):
+    name_a, name_b = bare(typed).replace("某", ""), bare(known).replace("某", "")  # zh only
+    matching_count = sum(block.size for block in SequenceMatcher(None, name_a, name_b).get_matching_blocks())
+    rare_count = 0
+    if not (name_a + name_b).isascii():  # GB 2312 encodes only the common simplified characters
+        rare_count = max(
+            sum(len(char.encode("gb2312", "ignore")) < 2 for char in name) for name in (name_a, name_b)
+        )
+    if name_a and name_b and 2 * (matching_count + rare_count) <= min(len(name_a), len(name_b)):
         return False
-    return bool(rare) or one == other or len(one) != len(other) or _read_alike(one, other)
+    return bool(rare_count) or name_a == name_b or len(name_a) != len(name_b) or _read_alike(name_a, name_b)
 
 
-def _read_alike(one: str, other: str) -> bool:
+def _read_alike(name_a: str, name_b: str) -> bool:
     """Return whether two names share their pinyin initials; true if either has none."""
-    these, those = initials(one), initials(other)
-    return not (these and those) or bool(these & those)
+    initials_a, initials_b = initials(name_a), initials(name_b)
+    return not (initials_a and initials_b) or bool(initials_a & initials_b)
 
 
 def mark(kind: str, value: str) -> bytes:
@@ -49,7 +51,7 @@ def marks_of(person_ids: Collection[int]) -> dict[int, frozenset[tuple[str, byte
     """Return the (kind, keyed hash) pairs of each person's name, phone and address, in one query; empty for erased
     people.
     """
-    found: dict[int, set[tuple[str, bytes]]] = {person_id: set() for person_id in person_ids}
-    for person_id, kind, ciphertext, wrapped in sealed_fields(list(found), KINDS):
-        found[person_id].add((kind, mark(kind, vault().open(wrapped, kind, ciphertext))))
-    return {person_id: frozenset(marks) for person_id, marks in found.items()}
+    marks_by_person: dict[int, set[tuple[str, bytes]]] = {person_id: set() for person_id in person_ids}
+    for person_id, kind, ciphertext, wrapped in sealed_fields(list(marks_by_person), KINDS):
+        marks_by_person[person_id].add((kind, mark(kind, vault().open(wrapped, kind, ciphertext))))
+    return {person_id: frozenset(marks) for person_id, marks in marks_by_person.items()}

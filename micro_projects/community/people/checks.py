@@ -68,33 +68,41 @@ def holders() -> Iterator[Finding]:
     Three queries.
     """
     steps, terms = list(_steps()), _terms()
-    causes = {(s.person, s.at) for s in steps if s.act in CAUSES}
-    by_of = {(f"{m.kind}.{s.act}", s.source, s.target): s.by for m in MACHINES.values() for s in m.steps}
+    causes = {(audited.person, audited.at) for audited in steps if audited.act in CAUSES}
+    roles_by_step = {
+        (f"{machine.kind}.{transition.act}", transition.source, transition.target): transition.by
+        for machine in MACHINES.values()
+        for transition in machine.steps
+    }
     for step in steps:
-        by = by_of.get((step.act, step.source, step.target))
-        if by is None or ANYBODY in by or ("resident" in by and step.kind in BY_ANYBODY):
+        allowed_roles = roles_by_step.get((step.act, step.source, step.target))
+        if (
+            allowed_roles is None
+            or ANYBODY in allowed_roles
+            or ("resident" in allowed_roles and step.kind in BY_ANYBODY)
+        ):
             continue  # unknown transitions are reported by the audit trail's own check
         if step.act not in CAUSES and (step.person, step.at) in causes:
             continue
-        if not _holds(terms[step.person], by, step):
+        if not _holds(terms[step.person], allowed_roles, step):
             yield Finding(
                 CHECK,
-                f"{step.kind} {step.key}: {step.act} by person {step.person}, who held none of {sorted(by)}",
+                f"{step.kind} {step.key}: {step.act} by person {step.person}, who held none of {sorted(allowed_roles)}",
             )
 
 
-def _holds(terms: list[_Term], by: frozenset[str], step: Step) -> bool:
-    """Return whether one of a person's role terms gave them a role in `by` at the date and in the area of the
+def _holds(terms: list[_Term], allowed_roles: frozenset[str], step: Step) -> bool:
+    """Return whether one of a person's role terms gave them a role in `allowed_roles` at the date and in the area of the
     audited transition `step`.
     """
-    roles = by.union(*(STANDS_FOR.get(role, ()) for role in by))
+    roles = allowed_roles.union(*(STANDS_FOR.get(role, ()) for role in allowed_roles))
     day = step.at.astimezone(ZONE).date()
     return any(
-        h.role in roles
-        and h.since <= day
-        and (h.until is None or day <= h.until)  # it may have been ended later that day
-        and (step.path is None or step.path.startswith(h.path))
-        for h in terms
+        term.role in roles
+        and term.since <= day
+        and (term.until is None or day <= term.until)  # it may have been ended later that day
+        and (step.path is None or step.path.startswith(term.path))
+        for term in terms
     )
 
 
@@ -118,29 +126,29 @@ def _steps() -> Iterator[Step]:
         .order_by(JournalEntry.id)
     )
     for at, person, act, kind, key, path, facts in db.session.execute(query):
-        known = canonical.load(facts.encode())
+        parsed_facts = canonical.load(facts.encode())
         assert person is not None and kind is not None and key is not None
-        if isinstance(known, dict) and "from" in known and "to" in known:
-            yield Step(at, person, act, kind, key, path, str(known["from"]), str(known["to"]))
+        if isinstance(parsed_facts, dict) and "from" in parsed_facts and "to" in parsed_facts:
+            yield Step(at, person, act, kind, key, path, str(parsed_facts["from"]), str(parsed_facts["to"]))
 
 
 def _taken() -> tuple[ColumnElement[bool], ...]:
     """Return the conditions that select audit entries for transitions made by people."""
     return (
         JournalEntry.person_id.is_not(None),
-        JournalEntry.subject_kind.in_({m.kind for m in MACHINES.values()}),
+        JournalEntry.subject_kind.in_({machine.kind for machine in MACHINES.values()}),
         JournalEntry.facts.contains('"from":'),
     )
 
 
 def _terms() -> dict[int, list[_Term]]:
     """Return role and roll terms by person id. Roll terms are loaded only for people who made a transition."""
-    found: dict[int, list[_Term]] = defaultdict(list)
+    by_person: dict[int, list[_Term]] = defaultdict(list)
     roles = select(
         RoleHolding.person_id, RoleHolding.role, Place.path, RoleHolding.from_on, RoleHolding.until_on
     ).join(Place, Place.id == RoleHolding.place_id)
     for person, role, path, since, until in db.session.execute(roles):
-        found[person].append(_Term(role, path, since, until))
+        by_person[person].append(_Term(role, path, since, until))
     rolls = (
         select(RollEntry.person_id, Place.path, RollEntry.added_at, RollEntry.removed_at)
         .join(Place, Place.id == RollEntry.place_id)
@@ -148,16 +156,16 @@ def _terms() -> dict[int, list[_Term]]:
     )
     for person, path, added, removed in db.session.execute(rolls):
         until = removed.astimezone(ZONE).date() if removed else None
-        found[person].append(_Term("resident", path, added.astimezone(ZONE).date(), until))
-    return found
+        by_person[person].append(_Term("resident", path, added.astimezone(ZONE).date(), until))
+    return by_person
 
 
 def one_person_each() -> Iterator[Finding]:
     """Yield a finding for each person registered more than once, who could vote or sign a payment twice."""
-    for same in joining.doubles():
-        kept, *doubles = (person.token for person in queries.persons(same))
-        to_run = "; ".join(f"micro-projects people join {kept} {double}" for double in doubles)
-        yield Finding("one person", f"one human is registered {len(same)} times: {to_run}")
+    for person_ids in joining.doubles():
+        kept_token, *doubles = (person.token for person in queries.persons(person_ids))
+        commands = "; ".join(f"micro-projects people join {kept_token} {double}" for double in doubles)
+        yield Finding("one person", f"one human is registered {len(person_ids)} times: {commands}")
 
 
 def own_key() -> Iterator[Finding]:
@@ -173,9 +181,9 @@ def require_own_key() -> None:
     People added under a wrong key would be duplicated, and unreadable with the right one.
     """
     settings = current_app.extensions["settings"]
-    opened = _opened() if inspect(db.engine).has_table(PersonKey.__tablename__) else []
+    probe_results = _opened() if inspect(db.engine).has_table(PersonKey.__tablename__) else []
     db.session.rollback()
-    if opened and not any(opened) and not (mark := settings.common / KEY_LOST).exists():
+    if probe_results and not any(probe_results) and not (mark := settings.common / KEY_LOST).exists():
         raise WrongSetting(
             f"people-1.key in {settings.keys} does not open the personal data in this database: give "
             "MICRO_PROJECTS_HOME and MICRO_PROJECTS_SHARED as they were, or put the district's key in its place. "
@@ -188,8 +196,11 @@ def _opened() -> list[bool]:
     no keys.
     """
     query = select(PersonKey.wrapped).where(PersonKey.wrapped.is_not(None)).limit(1)
-    ends = [db.session.scalar(query.order_by(by)) for by in (PersonKey.person_id, PersonKey.person_id.desc())]
-    return [queries.vault().fits(wrapped) for wrapped in ends if wrapped]
+    wrapped_keys = [
+        db.session.scalar(query.order_by(ordering))
+        for ordering in (PersonKey.person_id, PersonKey.person_id.desc())
+    ]
+    return [queries.vault().fits(wrapped) for wrapped in wrapped_keys if wrapped]
 
 
 CHECKS = (holders, own_key, one_person_each)

@@ -64,53 +64,59 @@ def import_roll(file: Path, community: str, whole: bool, columns: Sequence[str])
     place = places.named(community)
     choices = told_in(WITH_HOME, columns, place.code)
     with explain_refusal(WITH_HOME):
-        checked = roll_file.read(place, _read(file), now(), choices)
-    assert checked.shown and checked.shown.asked
-    asked = checked.shown.asked
-    _say(checked.shown.notes)
-    stop_at_faults(checked.faults, asked)
-    if whole and not choices.hidden and any(one.has_hidden_rows for one in asked.layouts):
+        parsed = roll_file.read(place, _read(file), now(), choices)
+    assert parsed.shown and parsed.shown.asked
+    questions = parsed.shown.asked
+    _say(parsed.shown.notes)
+    stop_at_faults(parsed.faults, questions)
+    if whole and not choices.hidden and any(layout.has_hidden_rows for layout in questions.layouts):
         raise click.UsageError(
             "--whole would remove the people in hidden rows: add --hidden-rows skip or --hidden-rows read"
         )
-    if whole and not choices.sheets and (unread := roll_file.list_unread_rolls(_read(file), asked.layouts)):
+    if (
+        whole
+        and not choices.sheets
+        and (unread := roll_file.list_unread_rolls(_read(file), questions.layouts))
+    ):
         raise click.UsageError(
             f"--whole would remove the people on unread sheets ({', '.join(unread)}): "
-            f"import each sheet without --whole, or add --sheet '{asked.sheet}' if that is the whole roll"
+            f"import each sheet without --whole, or add --sheet '{questions.sheet}' if that is the whole roll"
         )
-    compared = comparing.renewal(place, checked.lines)
-    stop_at_faults(compared.comparison.faults, asked)
-    _say([note(one) for one in (*compared.guesses(), *compared.doubts())])
+    renewal = comparing.renewal(place, parsed.lines)
+    stop_at_faults(renewal.comparison.faults, questions)
+    _say([note(warning) for warning in (*renewal.guesses(), *renewal.doubts())])
     with click.progressbar(length=1, label="Written, in force when all are", file=sys.stderr) as bar:
 
-        def report(done: int, of: int) -> None:
+        def report_progress(done: int, of: int) -> None:
             """Advance the progress bar to `done` out of `of`."""
             bar.length = of
             bar.update(done - bar.pos)
 
-        ready = renewing.renew(
+        prepared = renewing.renew(
             CLOCK_ACTOR,
             place,
-            checked.lines,
+            parsed.lines,
             renewal_actions.renew,
             leave=whole,
             arrivals=lambda _: True,
-            chain=Chain(CLOCK_ACTOR, place, report=report),
+            chain=Chain(CLOCK_ACTOR, place, report=report_progress),
         )
-    remember_choices(WITH_HOME, choices, asked.layouts, place.code)
-    found = ready.renewal.comparison
-    gone = "left" if whole or not found.gone else "not in the file and kept (--whole takes them off)"
-    told = {
-        "new": len(ready.newcomers),
-        "of them from another community": len(ready.renewal.arrivals),
-        gone: len(found.gone),
-        "moved": len(found.of(MOVED)),
-        "corrected": len(found.corrected),
-        "unchanged": found.same + len(found.older),
-        "with a telephone that was replaced since: the newer stays": ready.renewal.outdated,
-        "under 18, left out": len(checked.children),
+    remember_choices(WITH_HOME, choices, questions.layouts, place.code)
+    comparison = prepared.renewal.comparison
+    gone_label = (
+        "left" if whole or not comparison.gone else "not in the file and kept (--whole takes them off)"
+    )
+    counts = {
+        "new": len(prepared.newcomers),
+        "of them from another community": len(prepared.renewal.arrivals),
+        gone_label: len(comparison.gone),
+        "moved": len(comparison.of(MOVED)),
+        "corrected": len(comparison.corrected),
+        "unchanged": comparison.same + len(comparison.older),
+        "with a telephone that was replaced since: the newer stays": prepared.renewal.outdated,
+        "under 18, left out": len(parsed.children),
     }
-    click.echo("\n".join(f"{count} {what}" for what, count in told.items() if count))
+    click.echo("\n".join(f"{count} {label}" for label, count in counts.items() if count))
     click.echo(f"{queries.roll_size(place.id)} residents on the roll of {place.code}")
 
 
@@ -138,18 +144,22 @@ def import_people(file: Path, slips: Path | None, columns: Sequence[str]) -> Non
     chooses one. Nothing is imported if any row is invalid. To resume an interrupted import, run it again.
     """
     require_own_key()
-    lines, there = _role_lines(file, columns)
-    if there:
-        click.echo(f"{len(there)} lines are there already", err=True)
+    lines, existing = _role_lines(file, columns)
+    if existing:
+        click.echo(f"{len(existing)} lines are there already", err=True)
     for name, (count, persons) in account_file.namesakes(lines).items():
         taken_for = "one person" if persons == 1 else f"{persons} people"
         _say([f"{name}: {count} lines without number, telephone or account are taken for {taken_for}"])
-    accounts = queries.taken([line.login for line in there]) | {""}
-    new = [line for line in lines if line not in there or line.login not in accounts]
-    everybody = [*there.values(), *_take_up(new, there, with_passwords=not slips)]
-    imported = set(everybody)
-    _say(format_warnings((one for one in list_conflicts([""]) if one.first.person in imported), now()))
-    waiting = codes.without_password(list(dict.fromkeys(everybody)))
+    accounts = queries.taken([line.login for line in existing]) | {""}
+    new_lines = [line for line in lines if line not in existing or line.login not in accounts]
+    person_ids = [*existing.values(), *_take_up(new_lines, existing, with_passwords=not slips)]
+    imported = set(person_ids)
+    _say(
+        format_warnings(
+            (conflict for conflict in list_conflicts([""]) if conflict.first.person in imported), now()
+        )
+    )
+    waiting = codes.without_password(list(dict.fromkeys(person_ids)))
     if slips and waiting:
         _print_slips(db.session.get_one(Place, lines[0].place_id), waiting, slips)
     elif waiting:
@@ -163,44 +173,50 @@ def _role_lines(file: Path, columns: Sequence[str]) -> tuple[list[RoleLine], dic
     table = account_file.TABLE
     choices = told_in(table, columns)
     with explain_refusal(table):
-        read = tables.read(tables.read_workbook(_read(file)), table, choices)
-    known = _known_places()
-    grids = {one.id: one.parent_id or 0 for one in places.below([""]) if one.level == "grid"}
-    good, _ = account_file.read(read.rows, known, frozenset(), grids)
-    there = account_file_queries.there_already(good)
-    done = account_file_queries.own_logins(there) - {line.login for line in good if line not in there}
-    taken = queries.taken([row.cells.get("login", "").lower() for row in read.rows]) - done
-    lines, faults = account_file.read(read.rows, known, taken, grids)
-    strangers = account_file_queries.of_strangers([line for line in good if line not in there])
+        parsed = tables.read(tables.read_workbook(_read(file)), table, choices)
+    place_ids = _known_places()
+    grids = {place.id: place.parent_id or 0 for place in places.below([""]) if place.level == "grid"}
+    valid_lines, _ = account_file.read(parsed.rows, place_ids, frozenset(), grids)
+    existing = account_file_queries.there_already(valid_lines)
+    imported_logins = account_file_queries.own_logins(existing) - {
+        line.login for line in valid_lines if line not in existing
+    }
+    taken_logins = (
+        queries.taken([row.cells.get("login", "").lower() for row in parsed.rows]) - imported_logins
+    )
+    lines, faults = account_file.read(parsed.rows, place_ids, taken_logins, grids)
+    mismatched_numbers = account_file_queries.of_strangers(
+        [line for line in valid_lines if line not in existing]
+    )
     faults += [
         Fault(row.line, account_file.STRANGER, {})
-        for row in read.rows
-        if row.cells.get("national_id") in strangers
+        for row in parsed.rows
+        if row.cells.get("national_id") in mismatched_numbers
     ]
-    report_reading(table, read, [*read.faults, *faults])
-    remember_choices(table, choices, read.layouts)
-    return lines, there
+    report_reading(table, parsed, [*parsed.faults, *faults])
+    remember_choices(table, choices, parsed.layouts)
+    return lines, existing
 
 
-def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_passwords: bool) -> list[int]:
+def _take_up(lines: Sequence[RoleLine], existing: Container[RoleLine], *, with_passwords: bool) -> list[int]:
     """Import a staff file's lines in short transactions, printing each batch's new passwords on commit; return the
-    person ids. Lines in `there` already have their role.
+    person ids. Lines in `existing` already have their role.
     """
-    everybody: list[int] = []
+    person_ids: list[int] = []
     heading = ["login,password"]
-    for turn in account_file.in_turns(lines):
-        passwords = {line.login: _password() for line in turn if line.login and with_passwords}
+    for batch in account_file.in_turns(lines):
+        passwords = {line.login: _password() for line in batch if line.login and with_passwords}
         hashes = {login: actions.hash_password(password) for login, password in passwords.items()}
         with begin_write() as at:
-            everybody += account_file_actions.take_up(CLOCK_ACTOR, turn, hashes, at, there)
-        made = queries.taken(list(passwords))
+            person_ids += account_file_actions.take_up(CLOCK_ACTOR, batch, hashes, at, existing)
+        created_logins = queries.taken(list(passwords))
         for login, password in passwords.items():
-            if login in made:
+            if login in created_logins:
                 click.echo("\n".join([*heading, f"{login},{password}"]))
                 heading = []
             else:
                 click.echo(f"{login} is not made: that person has an account and keeps it", err=True)
-    return everybody
+    return person_ids
 
 
 @people.command("slips")
@@ -209,31 +225,31 @@ def _take_up(lines: Sequence[RoleLine], there: Container[RoleLine], *, with_pass
 def print_slips(place: str, to: Path) -> None:
     """Write activation slips for the staff without an account in PLACE (name or code) and below it."""
     require_own_key()
-    where = places.named(place, "")
-    waiting = [one.person_id for one in codes.officials(where.path, now())]
+    area = places.named(place, "")
+    waiting = [official.person_id for official in codes.officials(area.path, now())]
     if not waiting:
-        click.echo(f"everybody in office in {where.code} has an account", err=True)
+        click.echo(f"everybody in office in {area.code} has an account", err=True)
         sys.exit(1)
     if len(waiting) > MOST_SLIPS:
         raise click.ClickException(
-            f"{len(waiting)} in office in {where.code} have no account, and a file takes {MOST_SLIPS}: "
-            f"name a place below it, or print them at /people/{where.code}/slips"
+            f"{len(waiting)} in office in {area.code} have no account, and a file takes {MOST_SLIPS}: "
+            f"name a place below it, or print them at /people/{area.code}/slips"
         )
-    _print_slips(where, waiting, to)
+    _print_slips(area, waiting, to)
 
 
-def _print_slips(place: Place, person_ids: list[int], to: Path) -> None:
+def _print_slips(place: Place, person_ids: list[int], target: Path) -> None:
     """Write the slips to an owner-only PDF file, and only then activate their codes."""
-    drawn = activating.draw(person_ids)
-    made = printing.slips(place, drawn, now())
-    to.unlink(missing_ok=True)
-    with os.fdopen(os.open(to, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
-        file.write(made)
-    codes_of = list(drawn.items())
-    for start in range(0, len(codes_of), AT_ONCE):
+    new_codes = activating.draw(person_ids)
+    pdf = printing.slips(place, new_codes, now())
+    target.unlink(missing_ok=True)
+    with os.fdopen(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb") as file:
+        file.write(pdf)
+    code_items = list(new_codes.items())
+    for start in range(0, len(code_items), AT_ONCE):
         with begin_write() as at:
-            activating.put_in_force(CLOCK_ACTOR, place.id, dict(codes_of[start : start + AT_ONCE]), at)
-    click.echo(f"{len(drawn)} slips in {to}: print them, hand them out, delete the file", err=True)
+            activating.put_in_force(CLOCK_ACTOR, place.id, dict(code_items[start : start + AT_ONCE]), at)
+    click.echo(f"{len(new_codes)} slips in {target}: print them, hand them out, delete the file", err=True)
 
 
 # A person's token may start with "-h", which must not be parsed as an option.
@@ -246,9 +262,14 @@ def join_people(kept: str, double: str) -> None:
     Check their identity documents first. KEPT should be the one who holds a role or has taken part in something.
     """
     with begin_write() as at:
-        twice = joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
+        round_codes = joining.join(CLOCK_ACTOR, queries.by_token(kept), queries.by_token(double), at)
     click.echo(f"{double} is {kept} now")
-    _say([f"still twice on the frozen roll of {code}: tell its workers to give one ballot" for code in twice])
+    _say(
+        [
+            f"still twice on the frozen roll of {code}: tell its workers to give one ballot"
+            for code in round_codes
+        ]
+    )
 
 
 @people.command("reset")
@@ -261,14 +282,18 @@ def reset(login: str) -> None:
     """
     account = queries.account(login)
     actor = queries.actor(account.person_id, now()) if account else None
-    where = [one.place_id for one in actor.holdings] + [one.place_id for one in actor.rolls] if actor else []
-    if account is None or not where:
+    place_ids = (
+        [holding.place_id for holding in actor.holdings] + [entry.place_id for entry in actor.rolls]
+        if actor
+        else []
+    )
+    if account is None or not place_ids:
         click.echo(f"no open account {login} with a role or on a roll", err=True)
         sys.exit(2)
     password = _password()
     new_hash = actions.hash_password(password)
     with begin_write() as at:
-        actions.set_anew(CLOCK_ACTOR, db.session.get_one(Place, where[0]), account, new_hash, at)
+        actions.set_anew(CLOCK_ACTOR, db.session.get_one(Place, place_ids[0]), account, new_hash, at)
     click.echo(f"login,password\n{account.login},{password}")
 
 
@@ -281,22 +306,22 @@ def _password() -> str:
 
 def _read(file: Path) -> bytes:
     """Read a file, stopping just past the import size limit."""
-    with file.open("rb") as opened:
-        return opened.read(tables.LARGEST + 1)
+    with file.open("rb") as stream:
+        return stream.read(tables.LARGEST + 1)
 
 
 def _known_places() -> dict[str, int]:
     """Return administrative area ids by code, and also by name where the name is unique."""
-    known = places.below([""])
-    names = Counter(place.name for place in known)
-    by_name = {place.name: place.id for place in known if names[place.name] == 1}
-    return {place.code: place.id for place in known} | by_name
+    all_places = places.below([""])
+    names = Counter(place.name for place in all_places)
+    by_name = {place.name: place.id for place in all_places if names[place.name] == 1}
+    return {place.code: place.id for place in all_places} | by_name
 
 
 def _say(notes: Sequence[str]) -> None:
     """Print each note to stderr."""
-    for one in notes:
-        click.echo(one, err=True)
+    for message in notes:
+        click.echo(message, err=True)
 
 
 COMMANDS = (roll, people)

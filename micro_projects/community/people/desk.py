@@ -17,14 +17,14 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a task list item for each of the worker's or administrator's communities where residents' account or
     correction requests await a decision.
     """
-    paths = [h.path for h in actor.holdings if h.role in ("worker", "admin")]
+    paths = [holding.path for holding in actor.holdings if holding.role in ("worker", "admin")]
     return [
         DeskItem(
             WAITING,
             "people.person_requests",
-            {"place": one.code},
-            one.since + LAPSES,
-            {"place": one.name, "number": one.number},
+            {"place": backlog.code},
+            backlog.since + LAPSES,
+            {"place": backlog.name, "number": backlog.number},
         )
-        for one in requests.counters(paths)
+        for backlog in requests.counters(paths)
     ]

@@ -140,7 +140,11 @@ class GiveRole(Form):
     login = StringField(_l("账号或证件号码"), [required(), at_most(80)])
     name = StringField(_l("姓名"), [at_most(40)])
     phone = StringField(_l("电话"), [at_most(40)], render_kw={"inputmode": "tel"})
-    role = SelectField(_l("角色"), [required()], choices=[SelectChoice(k, _l(v)) for k, v in ROLES.items()])
+    role = SelectField(
+        _l("角色"),
+        [required()],
+        choices=[SelectChoice(role_code, _l(label)) for role_code, label in ROLES.items()],
+    )
     from_on = DateField(_l("任期开始"), [required()])
     until_on = DateField(_l("任期结束（当天不再任职）"), [Optional()])
     submit = SubmitField(_l("授予角色"))

@@ -13,12 +13,15 @@ from micro_projects.extensions import db
 
 def select_households(people: Select[int] | Collection[int]) -> Select[int]:
     """Select the ids of everyone who shares a household with one of `people`."""
-    mine, theirs = get_alias(RollEntry, "mine"), get_alias(RollEntry, "theirs")
+    own_entry, member_entry = get_alias(RollEntry, "mine"), get_alias(RollEntry, "theirs")
     return (
-        select(theirs.person_id)
-        .join(mine, (mine.place_id == theirs.place_id) & (mine.household == theirs.household))
-        .where(mine.person_id.in_(people), mine.household != "")
-        .where(mine.removed_at.is_(None), theirs.removed_at.is_(None))
+        select(member_entry.person_id)
+        .join(
+            own_entry,
+            (own_entry.place_id == member_entry.place_id) & (own_entry.household == member_entry.household),
+        )
+        .where(own_entry.person_id.in_(people), own_entry.household != "")
+        .where(own_entry.removed_at.is_(None), member_entry.removed_at.is_(None))
     )
 
 

@@ -47,54 +47,61 @@ def match_people(said: Sequence[Said]) -> list[int | None]:
     Different ID numbers are always different people. Without a matching number, phone and name must match exactly
     one person.
     """
-    by_number = queries.known([one.national_id for one in said if one.national_id])
-    found = by_phone([None if one.national_id in by_number else one for one in said])
-    return [by_number.get(one.national_id, other) for one, other in zip(said, found, strict=True)]
+    by_number = queries.known([person.national_id for person in said if person.national_id])
+    matches = by_phone([None if person.national_id in by_number else person for person in said])
+    return [
+        by_number.get(person.national_id, phone_match)
+        for person, phone_match in zip(said, matches, strict=True)
+    ]
 
 
 def by_phone(said: Sequence[Said | None]) -> list[int | None]:
     """Return the id of the one existing person with each entry's phone and name, in order; None where there is no
     unique match or the entry is None.
     """
-    found: list[int | None] = [None] * len(said)
-    left = [(at, one) for at, one in enumerate(said) if one and one.phone and one.name]
-    for start in range(0, len(left), AT_ONCE):
-        some = dict(left[start : start + AT_ONCE])
-        for at, person_id in zip(some, _by_phone([*some.values()]), strict=True):
-            found[at] = person_id
-    return found
+    matches: list[int | None] = [None] * len(said)
+    candidates = [
+        (position, person) for position, person in enumerate(said) if person and person.phone and person.name
+    ]
+    for start in range(0, len(candidates), AT_ONCE):
+        batch = dict(candidates[start : start + AT_ONCE])
+        for position, person_id in zip(batch, _by_phone([*batch.values()]), strict=True):
+            matches[position] = person_id
+    return matches
 
 
-def _by_phone(said: Sequence[Said]) -> list[int | None]:
+def _by_phone(identities: Sequence[Said]) -> list[int | None]:
     """Return the unique person matching each entry's phone and name, or None, for one batch."""
     vault = queries.vault()
-    forms = [{vault.index("phone", form) for form in phone_forms(one.phone)} for one in said]
+    forms = [{vault.index("phone", form) for form in phone_forms(person.phone)} for person in identities]
     number = get_alias(PersonSecret, "number")
     numbered = exists().where(number.person_id == PersonSecret.person_id, number.kind == "national_id")
     query = select(PersonSecret.blind_index, PersonSecret.person_id, numbered).where(
         PersonSecret.kind == "phone", PersonSecret.blind_index.in_(set().union(*forms))
     )
-    if all(one.national_id for one in said):  # thousands of residents may share the community office's number
+    if all(
+        person.national_id for person in identities
+    ):  # thousands of residents may share the community office's number
         query = query.where(~numbered)
     rows = db.session.execute(query).all()
     if not rows:
-        return [None] * len(said)
+        return [None] * len(identities)
     names = queries.secrets([row[1] for row in rows], "name")
-    having: defaultdict[tuple[bytes | None, str], list[tuple[int, bool]]] = defaultdict(list)
+    by_phone_and_name: defaultdict[tuple[bytes | None, str], list[tuple[int, bool]]] = defaultdict(list)
     for index, person_id, has_number in rows:
         if person_id in names:
-            having[index, bare(names[person_id])].append((person_id, has_number))
-    found: list[int | None] = []
-    for at, one in enumerate(said):
-        name = bare(one.name)
-        same = {
+            by_phone_and_name[index, bare(names[person_id])].append((person_id, has_number))
+    matches: list[int | None] = []
+    for position, person in enumerate(identities):
+        name = bare(person.name)
+        matching_ids = {
             person_id
-            for form in forms[at]
-            for person_id, has_number in having[form, name]
-            if not (one.national_id and has_number)
+            for form in forms[position]
+            for person_id, has_number in by_phone_and_name[form, name]
+            if not (person.national_id and has_number)
         }
-        found.append(same.pop() if len(same) == 1 else None)
-    return found
+        matches.append(matching_ids.pop() if len(matching_ids) == 1 else None)
+    return matches
 
 
 def phone_forms(phone: str) -> set[str]:
@@ -127,8 +134,8 @@ def keep_number(person_id: int, national_id: str) -> None:
     The number can give access to their account, so the caller must check permissions and write the audit entry.
     """
     vault, kind = queries.vault(), "national_id"
-    there = select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)
-    if not national_id or db.session.scalar(there) or (key := queries.key_of(person_id)) is None:
+    existing = select(PersonSecret.id).where(PersonSecret.person_id == person_id, PersonSecret.kind == kind)
+    if not national_id or db.session.scalar(existing) or (key := queries.key_of(person_id)) is None:
         return
     part, index = vault.seal(key, kind, part_of(national_id)), vault.index(kind, national_id)
     db.session.add(PersonSecret(person_id=person_id, kind=kind, ciphertext=part, blind_index=index))

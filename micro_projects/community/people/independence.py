@@ -21,7 +21,7 @@ def independent(path: str, holdings: Iterable[tuple[str, str]]) -> bool:
     """Return whether someone with these (role, area path) holdings has no operational role in, above or below
     `path`.
     """
-    return not any(role in HANDLES and overlap(path, where) for role, where in holdings)
+    return not any(role in HANDLES and overlap(path, role_path) for role, role_path in holdings)
 
 
 def overlap(one: str, other: str) -> bool:
@@ -33,4 +33,4 @@ def audits(by: Actor | None, path: str) -> bool:
     """Return whether `by` is an independent auditor of the area at `path`."""
     if by is None or not by.holds(frozenset({"auditor"}), path):
         return False
-    return independent(path, [(h.role, h.path) for h in by.bound_by])
+    return independent(path, [(holding.role, holding.path) for holding in by.bound_by])

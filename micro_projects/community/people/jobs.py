@@ -67,9 +67,9 @@ def lapse_request(due: Due, now: datetime) -> None:
 
 def forgotten(now: datetime) -> Iterator[Due]:
     """Yield a due item for each person whose personal data has passed its retention period."""
-    left = now - data_rules.KEPT
-    day = left.astimezone(ZONE).date()
-    for person_id, since in db.session.execute(data_queries.select_forgotten(left, day).limit(AT_ONCE)):
+    cutoff = now - data_rules.KEPT
+    day = cutoff.astimezone(ZONE).date()
+    for person_id, since in db.session.execute(data_queries.select_forgotten(cutoff, day).limit(AT_ONCE)):
         assert since is not None
         yield Due(str(person_id), since + data_rules.KEPT)
     for person_id in db.session.scalars(data_queries.select_forgotten_staff(day).distinct().limit(AT_ONCE)):
@@ -78,11 +78,11 @@ def forgotten(now: datetime) -> Iterator[Due]:
 
 def forget(due: Due, now: datetime) -> None:
     """Erase the personal data of the person named by `due`, after rechecking that its retention period is over."""
-    left = now - data_rules.KEPT
-    day, this = left.astimezone(ZONE).date(), PersonKey.person_id == int(due.key)
+    cutoff = now - data_rules.KEPT
+    day, is_person = cutoff.astimezone(ZONE).date(), PersonKey.person_id == int(due.key)
     require_due(
-        db.session.scalar(data_queries.select_forgotten(left, day).where(this))
-        or db.session.scalar(data_queries.select_forgotten_staff(day).where(this))
+        db.session.scalar(data_queries.select_forgotten(cutoff, day).where(is_person))
+        or db.session.scalar(data_queries.select_forgotten_staff(day).where(is_person))
     )
     data_actions.forget_person(CLOCK_ACTOR, int(due.key), now)
 

@@ -60,13 +60,17 @@ def doubles() -> Iterator[tuple[int, ...]]:
         ).all()
     )
     for group in _sharing("phone"):
-        named: defaultdict[str, list[int]] = defaultdict(list)
+        by_name: defaultdict[str, list[int]] = defaultdict(list)
         for person_id, name in queries.secrets(group, "name").items():
-            named[bare(name)].append(person_id)
-        for same in named.values():
-            known = any(set(same) <= set(group) for group in by_number)
-            if len(same) > 1 and not known and len({numbers[one] for one in same if one in numbers}) < 2:
-                yield tuple(sorted(same))
+            by_name[bare(name)].append(person_id)
+        for namesakes in by_name.values():
+            already_reported = any(set(namesakes) <= set(group) for group in by_number)
+            if (
+                len(namesakes) > 1
+                and not already_reported
+                and len({numbers[namesake_id] for namesake_id in namesakes if namesake_id in numbers}) < 2
+            ):
+                yield tuple(sorted(namesakes))
 
 
 def _sharing(kind: str) -> list[tuple[int, ...]]:
@@ -80,13 +84,13 @@ def _sharing(kind: str) -> list[tuple[int, ...]]:
 
 def _of_several(kind: str, *columns: Any) -> Select[Any]:
     """Select `columns` from the `PersonSecret` rows of `kind` whose value several people share."""
-    several = (
+    shared_indexes = (
         select(PersonSecret.blind_index)
         .where(PersonSecret.kind == kind)
         .group_by(PersonSecret.blind_index)
         .having(func.count() > 1)
     )
-    return select(*columns).where(PersonSecret.kind == kind, PersonSecret.blind_index.in_(several))
+    return select(*columns).where(PersonSecret.kind == kind, PersonSecret.blind_index.in_(shared_indexes))
 
 
 def has_acted(person_id: int) -> bool:
@@ -98,8 +102,8 @@ def has_acted(person_id: int) -> bool:
         ~JournalEntry.act.startswith("people."),
         ~JournalEntry.act.startswith("letters."),
     )
-    named = db.session.scalar(query.limit(1)) is not None
-    return named or any(people_hooks.check_anonymous_activity.emit(person_id))
+    has_audit_entry = db.session.scalar(query.limit(1)) is not None
+    return has_audit_entry or any(people_hooks.check_anonymous_activity.emit(person_id))
 
 
 def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
@@ -110,14 +114,26 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
     """
     require(kept.id != double.id, rules.SAME_PERSON)
     require(_may_go(double.id, now), rules.DOUBLE_HAS_ACTED)
-    own, theirs = _frozen_on(kept.id), _frozen_on(double.id)
-    twice = [code for code in theirs if code in own and own[code].voter_id != theirs[code].voter_id]
-    if any(theirs[code].voted and not theirs[code].shared and own[code].idle for code in twice):
+    kept_entries, duplicate_entries = _frozen_on(kept.id), _frozen_on(double.id)
+    double_vote_rounds = [
+        code
+        for code in duplicate_entries
+        if code in kept_entries and kept_entries[code].voter_id != duplicate_entries[code].voter_id
+    ]
+    if any(
+        duplicate_entries[code].voted and not duplicate_entries[code].shared and kept_entries[code].idle
+        for code in double_vote_rounds
+    ):
         # merging the other way round would leave just one vote
         require(not _may_go(kept.id, now), rules.DOUBLE_HAS_ACTED)
-    _keep_vote(kept.id, double.id, {one.entry_id for code, one in theirs.items() if code not in own}, now)
+    _keep_vote(
+        kept.id,
+        double.id,
+        {frozen.entry_id for code, frozen in duplicate_entries.items() if code not in kept_entries},
+        now,
+    )
     _enrol(kept.id, double.id, now)
-    twice = _end_second_vote(theirs, twice)
+    double_vote_rounds = _end_second_vote(duplicate_entries, double_vote_rounds)
     ending.end_wechat_link(double.id)
     _hand_over(kept.id, double.id)
     account = db.session.get(Account, double.id)
@@ -125,7 +141,7 @@ def join(by: Actor, kept: Person, double: Person, now: datetime) -> list[str]:
         account.closed_at, account.epoch = now, account.epoch + 1
     ending.end_codes([double.id], now)
     journal.write_audit_entry(by, "people.join", None, now, person=kept.id, double=double.id)
-    return twice
+    return double_vote_rounds
 
 
 def _may_go(person_id: int, now: datetime) -> bool:
@@ -137,49 +153,53 @@ def _may_go(person_id: int, now: datetime) -> bool:
 
 def _frozen_on(person_id: int) -> dict[str, Frozen]:
     """Return a person's entries on the frozen voter rolls of unfinished voting rounds, by round code."""
-    told = people_hooks.list_frozen_roll_entries.emit(person_id)
-    return {code: Frozen(*one) for some in told for code, one in some.items()}
+    results = people_hooks.list_frozen_roll_entries.emit(person_id)
+    return {code: Frozen(*values) for by_round in results for code, values in by_round.items()}
 
 
-def _end_second_vote(theirs: Mapping[str, Frozen], twice: list[str]) -> list[str]:
-    """When merging duplicate people, block the duplicate's frozen roll entries (`theirs`, by round code) from
-    voting unless they voted or are needed; return those of the rounds `twice` where two votes remain.
+def _end_second_vote(duplicate_entries: Mapping[str, Frozen], double_vote_rounds: list[str]) -> list[str]:
+    """When merging duplicate people, block the duplicate's frozen roll entries (`duplicate_entries`, by round code) from
+    voting unless they voted or are needed; return those of the rounds `double_vote_rounds` where two votes remain.
     """
-    needed = {one.entry_id for code, one in theirs.items() if code not in twice or not one.idle}
-    for entry_id in {one.entry_id for one in theirs.values()} - needed:
+    needed = {
+        frozen.entry_id
+        for code, frozen in duplicate_entries.items()
+        if code not in double_vote_rounds or not frozen.idle
+    }
+    for entry_id in {frozen.entry_id for frozen in duplicate_entries.values()} - needed:
         db.session.get_one(RollEntry, entry_id).removed_reason = rules.VOTE_JOINED
-    return [code for code in twice if theirs[code].entry_id in needed]
+    return [code for code in double_vote_rounds if duplicate_entries[code].entry_id in needed]
 
 
-def _keep_vote(kept: int, double: int, entry_ids: set[int], now: datetime) -> None:
-    """Reassign to `kept` the frozen roll entries that only the duplicate has, since a frozen roll cannot change."""
+def _keep_vote(kept_id: int, duplicate_id: int, entry_ids: set[int], now: datetime) -> None:
+    """Reassign to `kept_id` the frozen roll entries that only the duplicate has, since a frozen roll cannot change."""
     for entry_id in entry_ids:
         entry = db.session.get_one(RollEntry, entry_id)
-        if entry.removed_at is None and queries.entry_of(kept) is not None:
+        if entry.removed_at is None and queries.entry_of(kept_id) is not None:
             entry.removed_at, entry.removed_reason = now, REASON
-        entry.person_id, entry.has_clues = kept, None
+        entry.person_id, entry.has_clues = kept_id, None
         clues.forget([entry.id])
         # Leave the duplicate a removed entry, which starts the retention period for their name.
-        if queries.entry_of(double) is None:
-            left = actions.enrol(entry.place_id, None, double, "", now)
-            left.removed_at, left.removed_reason = now, REASON
+        if queries.entry_of(duplicate_id) is None:
+            placeholder = actions.enrol(entry.place_id, None, duplicate_id, "", now)
+            placeholder.removed_at, placeholder.removed_reason = now, REASON
 
 
-def _enrol(kept: int, double: int, now: datetime) -> None:
-    """When merging duplicate people, remove the duplicate's roll entry, recreating it for the person `kept` if they
+def _enrol(kept_id: int, duplicate_id: int, now: datetime) -> None:
+    """When merging duplicate people, remove the duplicate's roll entry, recreating it for the person `kept_id` if they
     have none.
     """
-    entry = queries.entry_of(double)
+    entry = queries.entry_of(duplicate_id)
     if entry is None:
         return
     entry.removed_at, entry.removed_reason = now, REASON
     clues.forget([entry.id])
     db.session.flush()
-    if queries.entry_of(kept) is None:
+    if queries.entry_of(kept_id) is None:
         actions.enrol(
             entry.place_id,
             entry.grid_id,
-            kept,
+            kept_id,
             entry.household,
             now,
             age_band=entry.age_band,
@@ -187,20 +207,22 @@ def _enrol(kept: int, double: int, now: datetime) -> None:
         )
 
 
-def _hand_over(kept: int, double: int) -> None:
-    """When merging duplicate people, re-encrypt for the person `kept` the ID number and contacts that only `double`
-    has, and delete them from `double`.
+def _hand_over(kept_id: int, duplicate_id: int) -> None:
+    """When merging duplicate people, re-encrypt for the person `kept_id` the ID number and contacts that only `duplicate_id`
+    has, and delete them from `duplicate_id`.
     """
     vault = queries.vault()
-    key, old = require_found(queries.key_of(kept), rules.NO_PERSON), queries.key_of(double)
-    there = set(db.session.scalars(select(PersonSecret.kind).where(PersonSecret.person_id == kept)))
-    own = PersonSecret.person_id == double
-    rows = db.session.scalars(select(PersonSecret).where(own, PersonSecret.kind.in_(MOVED))).all()
+    key, duplicate_key = require_found(queries.key_of(kept_id), rules.NO_PERSON), queries.key_of(duplicate_id)
+    existing_kinds = set(
+        db.session.scalars(select(PersonSecret.kind).where(PersonSecret.person_id == kept_id))
+    )
+    of_duplicate = PersonSecret.person_id == duplicate_id
+    rows = db.session.scalars(select(PersonSecret).where(of_duplicate, PersonSecret.kind.in_(MOVED))).all()
     for row in rows:
-        if row.kind not in there and old is not None:
-            clear = vault.open(old, row.kind, row.ciphertext) if row.ciphertext else None
-            sealed = vault.seal(key, row.kind, clear) if clear is not None else None
-            secret = PersonSecret(person_id=kept, ciphertext=sealed)
+        if row.kind not in existing_kinds and duplicate_key is not None:
+            plaintext = vault.open(duplicate_key, row.kind, row.ciphertext) if row.ciphertext else None
+            sealed = vault.seal(key, row.kind, plaintext) if plaintext is not None else None
+            secret = PersonSecret(person_id=kept_id, ciphertext=sealed)
             copy_columns(row, secret, exclude=("person_id", "ciphertext"))
             db.session.add(secret)
-    db.session.execute(delete(PersonSecret).where(own, PersonSecret.kind.in_(MOVED)))
+    db.session.execute(delete(PersonSecret).where(of_duplicate, PersonSecret.kind.in_(MOVED)))

@@ -38,10 +38,10 @@ def _select_password_set_by_others(person_id: int, since: datetime) -> Select[da
 
 def password_typed_by_other(person_id: int) -> JournalEntry | None:
     """Return the audit entry in which staff typed the person's current password, or None if they did not."""
-    given = select(JournalEntry).where(
+    query = select(JournalEntry).where(
         JournalEntry.on_behalf_of == person_id, JournalEntry.act.in_(SET_BY_OTHERS)
     )
-    last = max(db.session.scalars(given), key=lambda one: one.id, default=None)
+    last = max(db.session.scalars(query), key=lambda entry: entry.id, default=None)
     if last is None or last.person_id in (None, person_id) or last.act not in TYPED_BY_OTHERS:
         return None
     changed = select(JournalEntry.id).where(
@@ -123,14 +123,14 @@ def offices_of(person_id: int, now: datetime) -> Sequence[Office]:
     return _offices(Person.id == person_id, now)
 
 
-def _offices(which: ColumnElement[bool], now: datetime) -> Sequence[Office]:
-    """Return the current roles that match the condition `which`."""
+def _offices(condition: ColumnElement[bool], now: datetime) -> Sequence[Office]:
+    """Return the current roles that match the condition `condition`."""
     today = now.astimezone(ZONE).date()
     query = (
         select(Person.public_name, RoleHolding.role, Place.code, RoleHolding.from_on, RoleHolding.until_on)
         .join(Person, Person.id == RoleHolding.person_id)
         .join(Place, Place.id == RoleHolding.place_id)
-        .where(in_force(today), which)
+        .where(in_force(today), condition)
         .order_by(Place.path, RoleHolding.role, RoleHolding.id)
     )
     return [Office(*row) for row in db.session.execute(query)]

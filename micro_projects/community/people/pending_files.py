@@ -47,12 +47,12 @@ def load_pending_file(token: str, purpose: str) -> str:
     path = _folder() / token
     if not _TOKEN.fullmatch(token) or not path.is_file():
         raise Refused(PENDING_GONE)
-    kept = path.read_bytes()
-    size = int.from_bytes(kept[:2], "big")
+    content = path.read_bytes()
+    size = int.from_bytes(content[:2], "big")
     try:
-        return vault().open(kept[2 : 2 + size], purpose, kept[2 + size :])
-    except InvalidTag as wrong:
-        raise Refused(PENDING_GONE) from wrong
+        return vault().open(content[2 : 2 + size], purpose, content[2 + size :])
+    except InvalidTag as error:
+        raise Refused(PENDING_GONE) from error
 
 
 def read_upload(field: FileField, purpose: str) -> tuple[bytes, str]:
@@ -77,8 +77,8 @@ def sweep() -> None:
     under_way = select(RollImport.file).where(RollImport.ended_at.is_(None))
     for path in _folder().glob("*"):
         with suppress(FileNotFoundError):
-            old = time.time() - path.stat().st_mtime > KEPT_SECONDS
-            if old and path.name not in db.session.scalars(under_way).all():
+            is_expired = time.time() - path.stat().st_mtime > KEPT_SECONDS
+            if is_expired and path.name not in db.session.scalars(under_way).all():
                 path.unlink()
 
 

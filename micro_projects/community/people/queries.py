@@ -67,24 +67,24 @@ def signed_in(person_id: int, epoch: int, now: datetime, *, alone: bool = False)
 
     With `alone`, the query runs outside a transaction, for requests that only write afterwards.
     """
-    asked = _actor(person_id, now)
-    rows = read_alone(*asked) if alone else db.session.connection().execute(*asked).all()
-    return _actor_of(person_id, rows) if any(r[0] == "-" and r[3] == epoch for r in rows) else None
+    statement = _actor(person_id, now)
+    rows = read_alone(*statement) if alone else db.session.connection().execute(*statement).all()
+    return _actor_of(person_id, rows) if any(row[0] == "-" and row[3] == epoch for row in rows) else None
 
 
 def _actor_of(person_id: int, rows: Sequence[Any]) -> Actor | None:
     """Build an `Actor` from the rows of the sign-in query, whose first column marks each as the person, a role, a
     roll entry or the unread count; None if the person does not exist.
     """
-    name = next((r[2] for r in rows if r[0] == "-"), None)
+    name = next((row[2] for row in rows if row[0] == "-"), None)
     if name is None:
         return None
     return Actor(
         person_id,
         name,
-        tuple(Holding(r[0], r[1], r[2]) for r in rows if r[0] not in ("-", "", UNREAD)),
-        tuple(OnRoll(r[3], r[1], r[2]) for r in rows if r[0] == ""),
-        sum(r[1] for r in rows if r[0] == UNREAD),
+        tuple(Holding(row[0], row[1], row[2]) for row in rows if row[0] not in ("-", "", UNREAD)),
+        tuple(OnRoll(row[3], row[1], row[2]) for row in rows if row[0] == ""),
+        sum(row[1] for row in rows if row[0] == UNREAD),
     )
 
 
@@ -107,16 +107,16 @@ def _select_actor(person_id: int, today: date) -> CompoundSelect[Any]:
         .join(Place, Place.id == RoleHolding.place_id)
         .where(RoleHolding.person_id == person_id, in_force(today))
     )
-    listed = (
+    roll_entries = (
         select(literal("").label("role"), RollEntry.place_id, Place.path, RollEntry.id)
         .join(Place, Place.id == RollEntry.place_id)
         .where(RollEntry.person_id == person_id, RollEntry.removed_at.is_(None))
     )
     epoch = select(Account.epoch).where(Account.person_id == person_id, Account.closed_at.is_(None))
-    who = select(literal("-"), Person.id, Person.public_name, epoch.scalar_subquery()).where(
+    person = select(literal("-"), Person.id, Person.public_name, epoch.scalar_subquery()).where(
         Person.id == person_id
     )
-    return union_all(who, roles, listed, *people_hooks.extend_sign_in_query.emit(person_id))
+    return union_all(person, roles, roll_entries, *people_hooks.extend_sign_in_query.emit(person_id))
 
 
 def in_force(today: Day):  # type: ignore[no-untyped-def]
@@ -180,8 +180,8 @@ class Holder(NamedTuple):
 
 def holders(path: str, now: datetime, roles: Sequence[str] = ()) -> Sequence[Holder]:
     """Return the current holders of `roles` (default all) in the area at `path` or above it."""
-    asked = _holders(now.astimezone(ZONE).date(), list_ancestor_paths(path), list(roles), every=not roles)
-    return [Holder(*row) for row in db.session.execute(*asked)]
+    statement = _holders(now.astimezone(ZONE).date(), list_ancestor_paths(path), list(roles), every=not roles)
+    return [Holder(*row) for row in db.session.execute(*statement)]
 
 
 @built_once
@@ -212,7 +212,7 @@ def _holders(
 def list_ancestor_paths(path: str) -> list[str]:
     """Return the paths of an area and all areas above it, top first."""
     parts = path.rstrip("/").split("/")
-    return ["/".join(parts[: n + 1]) + "/" for n in range(len(parts))]
+    return ["/".join(parts[: depth + 1]) + "/" for depth in range(len(parts))]
 
 
 def roll_size(place_id: int) -> int:
@@ -244,7 +244,7 @@ def roll_page(
     )
     if household:
         query = query.where(RollEntry.household == household)
-    return [tuple(r) for r in db.session.execute(query.order_by(RollEntry.id).limit(limit))]  # type: ignore[misc]
+    return [tuple(row) for row in db.session.execute(query.order_by(RollEntry.id).limit(limit))]  # type: ignore[misc]
 
 
 def entry_of(person_id: int) -> RollEntry | None:
@@ -378,12 +378,12 @@ def known(national_ids: Sequence[str]) -> dict[str, int]:
 
 def rolls_of(person_ids: Sequence[int]) -> dict[int, tuple[int, str]]:
     """Return the (id, name) of the community whose roll each person is on, by person id; one query per 500."""
-    there: dict[int, tuple[int, str]] = {}
+    community_by_person: dict[int, tuple[int, str]] = {}
     for start in range(0, len(person_ids), 500):
         query = (
             select(RollEntry.person_id, Place.id, Place.name)
             .join(Place, Place.id == RollEntry.place_id)
             .where(RollEntry.person_id.in_(person_ids[start : start + 500]), RollEntry.removed_at.is_(None))
         )
-        there |= {row[0]: (row[1], row[2]) for row in db.session.execute(query)}
-    return there
+        community_by_person |= {row[0]: (row[1], row[2]) for row in db.session.execute(query)}
+    return community_by_person

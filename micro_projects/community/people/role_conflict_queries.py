@@ -51,9 +51,14 @@ def format_warnings(conflicts: Iterable[Conflict], now: datetime) -> list[str]:
     """Return a translated warning for each conflict that has not ended."""
     today = now.astimezone(ZONE).date()
     return [
-        _(WARNING, name=one.first.name, first=format_role(one.first), second=format_role(one.second))
-        for one in conflicts
-        if not one.has_ended(today)
+        _(
+            WARNING,
+            name=conflict.first.name,
+            first=format_role(conflict.first),
+            second=format_role(conflict.second),
+        )
+        for conflict in conflicts
+        if not conflict.has_ended(today)
     ]
 
 

@@ -59,7 +59,7 @@ class Conflict(NamedTuple):
     @property
     def until_on(self) -> date | None:
         """Return the earlier of the two roles' end dates, or None if both are open-ended."""
-        return min((one.until_on for one in self if one.until_on), default=None)
+        return min((assignment.until_on for assignment in self if assignment.until_on), default=None)
 
     def has_ended(self, today: date) -> bool:
         """Return whether one of the two roles has ended by `today`."""
@@ -71,8 +71,8 @@ def find_conflicts(assignments: Iterable[Assignment]) -> list[Conflict]:
     first.
     """
     by_person: defaultdict[Hashable, list[Assignment]] = defaultdict(list)
-    for one in assignments:
-        by_person[one.person].append(one)
+    for assignment in assignments:
+        by_person[assignment.person].append(assignment)
     conflicts = [
         Conflict(first, second)
         for held in by_person.values()
@@ -81,4 +81,4 @@ def find_conflicts(assignments: Iterable[Assignment]) -> list[Conflict]:
         and overlap(first.path, second.path)
         and max(first.from_on, second.from_on) < min(first.end, second.end)
     ]
-    return sorted(conflicts, key=lambda one: one.until_on or date.max, reverse=True)
+    return sorted(conflicts, key=lambda conflict: conflict.until_on or date.max, reverse=True)

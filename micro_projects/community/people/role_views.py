@@ -42,7 +42,7 @@ LEAST_DIGITS = 5
 @allow("people.give_role")
 def administration() -> Any:
     """List the areas that the user administers; grids are linked from their community's page."""
-    paths = [h.path for h in get_actor().holdings if h.role == "admin"]
+    paths = [holding.path for holding in get_actor().holdings if holding.role == "admin"]
     return render_template("community/people/administration.html", places=places.below(paths, grids=False))
 
 
@@ -55,14 +55,16 @@ def place_roles(place: str) -> Any:
 
 def _page(place: Place, **forms: Any) -> str:
     """Render an area's roles page; `forms` passes a submitted form and its errors."""
-    blank = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
-    made = {name: forms.get(name) or form(None, prefix=name) for name, form in blank.items()}
+    form_classes = {"giving": GiveRole, "ending": EndRole, "closing": CloseAccount}
+    page_forms = {name: forms.get(name) or form(None, prefix=name) for name, form in form_classes.items()}
     terms = term_queries.terms_in(place.id, now())
-    made["giving"].role.choices = [
+    page_forms["giving"].role.choices = [
         SelectChoice("", _("请选择")),
         *(SelectChoice(role, _(name)) for role, name in rules.ROLES.items() if role not in rules.BY_SEATS),
     ]
-    made["ending"].holding.choices = _choices([one for one in terms if one.role not in rules.BY_SEATS])
+    page_forms["ending"].holding.choices = _choices(
+        [term for term in terms if term.role not in rules.BY_SEATS]
+    )
     return render_template(
         "community/people/place_roles.html",
         place=place,
@@ -74,34 +76,34 @@ def _page(place: Place, **forms: Any) -> str:
         without=len(codes.own_officials(get_actor(), place.path, now())),
         helped=_helped(place, terms),
         conflicts=format_warnings(list_conflicts([place.path]), now()),
-        **made,
+        **page_forms,
     )
 
 
 def _helped(place: Place, terms: list[term_queries.RoleTerm]) -> set[str]:
     """Return the person tokens of those role holders whose account access the current user may restore."""
-    people = codes.of_tokens([one.token for one in terms])
-    return {people[one] for one in codes.helped_by(get_actor(), place.path, list(people), now())}
+    people = codes.of_tokens([term.token for term in terms])
+    return {people[person_id] for person_id in codes.helped_by(get_actor(), place.path, list(people), now())}
 
 
 @bp.post("/people/<place>/give")
 @allow("people.give_role")
 def give_role(place: str) -> Any:
     """Process the form for granting a role."""
-    found_place, form = _mine(place), GiveRole(prefix="giving")
+    area, form = _mine(place), GiveRole(prefix="giving")
     return handle_form(
         form,
         lambda at: actions.give_role(
             get_actor(),
-            found_place,
-            _who(form, found_place, at),
+            area,
+            _who(form, area, at),
             form.role.data,
             form.from_on.data,
             form.until_on.data,
             at,
         ),
-        lambda refused: _page(found_place, giving=form, extra={"giving": format_refusal_lines(refused)}),
-        lambda _: _back(found_place),
+        lambda refused: _page(area, giving=form, extra={"giving": format_refusal_lines(refused)}),
+        lambda _: _back(area),
     )
 
 
@@ -118,12 +120,12 @@ def _who(form: GiveRole, place: Place, at: datetime) -> int:
     try:
         number = kinds.IDENTITY.read(form.login.data, ColumnFormat(str(form.login.label.text), typed=True))
         phone = kinds.PHONE.read(form.phone.data or "", ColumnFormat(str(form.phone.label.text), typed=True))
-    except CellError as wrong:
-        raise Refused(rules.NO_ACCOUNT) from wrong
-    said = Newcomer(form.name.data or "", number, phone)
-    if said.name and sum(char.isdigit() for char in number) >= LEAST_DIGITS:
-        return _named(person_for(get_actor(), said, at), said.name)
-    return _named(require_found(match_people([said])[0], rules.WHO_IS_IT), said.name)
+    except CellError as error:
+        raise Refused(rules.NO_ACCOUNT) from error
+    identity = Newcomer(form.name.data or "", number, phone)
+    if identity.name and sum(char.isdigit() for char in number) >= LEAST_DIGITS:
+        return _named(person_for(get_actor(), identity, at), identity.name)
+    return _named(require_found(match_people([identity])[0], rules.WHO_IS_IT), identity.name)
 
 
 def _named(person_id: int, name: str) -> int:
@@ -136,15 +138,13 @@ def _named(person_id: int, name: str) -> int:
 @allow("people.end_role")
 def end_role(place: str) -> Any:
     """Process the form for ending a role."""
-    found_place, form = _mine(place), EndRole(prefix="ending")
-    form.holding.choices = _choices(term_queries.terms_in(found_place.id, now()))
+    area, form = _mine(place), EndRole(prefix="ending")
+    form.holding.choices = _choices(term_queries.terms_in(area.id, now()))
     return handle_form(
         form,
-        lambda at: actions.end_role(
-            get_actor(), found_place, queries.holding(form.holding.data), form.on.data, at
-        ),
-        lambda refused: _page(found_place, ending=form, extra={"ending": format_refusal_lines(refused)}),
-        lambda _: _back(found_place),
+        lambda at: actions.end_role(get_actor(), area, queries.holding(form.holding.data), form.on.data, at),
+        lambda refused: _page(area, ending=form, extra={"ending": format_refusal_lines(refused)}),
+        lambda _: _back(area),
     )
 
 
@@ -152,25 +152,25 @@ def end_role(place: str) -> Any:
 @allow("people.close_account_for")
 def close_account(place: str) -> Any:
     """Close the account of someone who died or left, after a page that confirms whose it is."""
-    found_place, form = _mine(place), CloseAccount(prefix="closing")
+    area, form = _mine(place), CloseAccount(prefix="closing")
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the roles page with the close-account form and its errors."""
-        return _page(found_place, closing=form, extra={"closing": format_refusal_lines(refused)})
+        return _page(area, closing=form, extra={"closing": format_refusal_lines(refused)})
 
     if token := request.form.get("person"):
         return handle_form(
             None,
-            lambda at: close_account_for(get_actor(), found_place, queries.by_token(token).id, at),
-            page,
-            url_for("people.place_roles", place=found_place.code, closed=1),
+            lambda at: close_account_for(get_actor(), area, queries.by_token(token).id, at),
+            render_page,
+            url_for("people.place_roles", place=area.code, closed=1),
         )
     if not form.validate():
-        return page(None), 422
+        return render_page(None), 422
     try:
-        return _whose(found_place, _known(form.login.data))
+        return _whose(area, _known(form.login.data))
     except Refused as refused:
-        return page(refused), refused.refusal.status
+        return render_page(refused), refused.refusal.status
 
 
 def _whose(place: Place, person_id: int) -> str:
@@ -185,14 +185,14 @@ def _whose(place: Place, person_id: int) -> str:
     )
 
 
-def _known(typed: str) -> int:
+def _known(login_or_number: str) -> int:
     """Return the id of the person with this login or ID number. Raises `Refused` (422) if there is none."""
-    if (account := queries.account(typed)) is not None:
+    if (account := queries.account(login_or_number)) is not None:
         return account.person_id
     try:
-        number = kinds.IDENTITY.read(typed, ColumnFormat("", typed=True))
-    except CellError as wrong:
-        raise Refused(rules.NO_ACCOUNT) from wrong
+        number = kinds.IDENTITY.read(login_or_number, ColumnFormat("", typed=True))
+    except CellError as error:
+        raise Refused(rules.NO_ACCOUNT) from error
     return require_found(queries.person_with("national_id", number), rules.NO_ACCOUNT)
 
 
@@ -203,35 +203,39 @@ def add_account(place: str) -> Any:
 
     For scripted clients; the interface issues activation slips instead.
     """
-    found_place, form = _mine(place), AddAccount(prefix="adding")
+    area, form = _mine(place), AddAccount(prefix="adding")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with begin_write() as at:
         actions.open_account(
-            get_actor(), found_place, form.name.data, form.login.data, new_hash, at, in_full=form.in_full.data
+            get_actor(), area, form.name.data, form.login.data, new_hash, at, in_full=form.in_full.data
         )
-    return _back(found_place)
+    return _back(area)
 
 
 @bp.post("/people/<place>/password")
 @allow("people.reset_password")
 def reset_password(place: str) -> Any:
     """Set an account's password by login. For scripted clients; the interface issues activation slips instead."""
-    found_place, form = _mine(place), ResetAccount(prefix="resetting")
+    area, form = _mine(place), ResetAccount(prefix="resetting")
     require(form.validate(), rules.FORM_INCOMPLETE)
     new_hash = actions.hash_if_strong(form.password.data)
     with begin_write() as at:
         account = require_found(queries.account(form.login.data), rules.NO_SUCH_LOGIN)
-        actions.reset_password(get_actor(), found_place, account, new_hash, at)
-    return _back(found_place)
+        actions.reset_password(get_actor(), area, account, new_hash, at)
+    return _back(area)
 
 
 def _choices(terms: list[term_queries.RoleTerm]) -> list[SelectChoice]:
     """Return select choices for role terms, distinguishing equal names by login."""
     names = told_apart(
-        [f"{_(rules.ROLES[h.role])} · {h.name}" for h in terms], [h.login or "—" for h in terms]
+        [f"{_(rules.ROLES[term.role])} · {term.name}" for term in terms],
+        [term.login or "—" for term in terms],
     )
-    return [SelectChoice(h.id, f"{name} · {day(h.from_on)}") for h, name in zip(terms, names, strict=True)]
+    return [
+        SelectChoice(term.id, f"{name} · {day(term.from_on)}")
+        for term, name in zip(terms, names, strict=True)
+    ]
 
 
 def _back(place: Place) -> Any:

@@ -149,11 +149,11 @@ WINDOW = timedelta(minutes=15)
 
 def compute_wait_minutes(attempts: list[datetime], now: datetime, most: int = ATTEMPTS) -> int:
     """Return the minutes until the next attempt is allowed; 0 if fewer than `most` fall within the last `WINDOW`."""
-    recent = sorted(a for a in attempts if a > now - WINDOW)
+    recent = sorted(attempt for attempt in attempts if attempt > now - WINDOW)
     if len(recent) < most:
         return 0
-    free = recent[-most] + WINDOW - now
-    return max(1, -(-int(free.total_seconds()) // 60))
+    wait = recent[-most] + WINDOW - now
+    return max(1, -(-int(wait.total_seconds()) // 60))
 
 
 WARNED = timedelta(days=31)
@@ -189,8 +189,8 @@ def may_help(by: Actor, path: str, theirs: Ties) -> bool:
     """
     if not theirs.roles and theirs.roll == path:
         return True
-    every = (path, *theirs.roles, *([theirs.roll] if theirs.roll else ()))
-    return all(by.holds(frozenset({"admin"}), one) for one in every)
+    paths = (path, *theirs.roles, *([theirs.roll] if theirs.roll else ()))
+    return all(by.holds(frozenset({"admin"}), area_path) for area_path in paths)
 
 
 def strong(password: str) -> bool:

@@ -87,9 +87,9 @@ def secrets(person_ids: Sequence[int], kind: str) -> dict[int, str]:
         .join(PersonKey, PersonKey.person_id == PersonSecret.person_id)
         .where(PersonSecret.kind == kind)
     )
-    parts = (person_ids[start : start + _AT_ONCE] for start in range(0, len(person_ids) or 1, _AT_ONCE))
+    batches = (person_ids[start : start + _AT_ONCE] for start in range(0, len(person_ids) or 1, _AT_ONCE))
     rows = [
-        row for some in parts for row in db.session.execute(query.where(PersonSecret.person_id.in_(some)))
+        row for batch in batches for row in db.session.execute(query.where(PersonSecret.person_id.in_(batch)))
     ]
     return {
         person: vault().open(wrapped, kind, sealed)

@@ -60,12 +60,12 @@ class Vault:
         """Return a function ``(kind, value)`` that encrypts several fields while unwrapping the key only once."""
         key = self._data_key(wrapped)
 
-        def seal(kind: str, value: str) -> bytes:
+        def encrypt_field(kind: str, value: str) -> bytes:
             """Encrypt one personal field, bound to its `kind`; return the nonce followed by the ciphertext."""
             nonce = os.urandom(12)
             return nonce + key.encrypt(nonce, value.encode(), kind.encode())
 
-        return seal
+        return encrypt_field
 
     def open(self, wrapped: bytes, kind: str, ciphertext: bytes) -> str:
         """Decrypt a field. Raises `InvalidTag` if the key or `kind` is wrong or the data was altered."""

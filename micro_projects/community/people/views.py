@@ -34,8 +34,8 @@ def sign_in() -> Any:
 
 def _sign_in_page(form: SignIn) -> str:
     """Render the sign-in page, offering single sign-on if it is configured."""
-    by_city = bool(current_app.extensions["settings"].oidc_issuer)
-    return render_template("community/people/sign_in.html", form=form, by_city=by_city)
+    has_sso = bool(current_app.extensions["settings"].oidc_issuer)
+    return render_template("community/people/sign_in.html", form=form, by_city=has_sso)
 
 
 @bp.post("/sign-in")
@@ -60,14 +60,14 @@ def sign_in_post() -> Any:
 
 def _checked(form: SignIn) -> Account:
     """Return the account for the login or phone number and the password. Raises `Refused` if wrong or rate-limited."""
-    login, named = form.login.data, queries.account(form.login.data)
-    accounts = [named] if named else []
+    login, by_login = form.login.data, queries.account(form.login.data)
+    accounts = [by_login] if by_login else []
     if phone := telephone(compact(login)):
-        accounts += [one for one in list_accounts_by_phone(phone) if one is not named]
+        accounts += [candidate for candidate in list_accounts_by_phone(phone) if candidate is not by_login]
         login = "".join(filter(str.isdigit, phone))  # all spellings share one rate limit
     matching = two_step_views.match_password(login, accounts, form.password.data)
     require(matching, rules.WRONG_SIGN_IN)
-    require(len(matching) == 1 or matching[0] is named, rules.AMBIGUOUS_PHONE)
+    require(len(matching) == 1 or matching[0] is by_login, rules.AMBIGUOUS_PHONE)
     return matching[0]
 
 
@@ -84,16 +84,16 @@ def account() -> Any:
     """Show the user's roles and roll entry, and process the change-password form."""
     form = ChangePassword()
     if form.validate_on_submit():
-        own = db.session.get_one(Account, get_actor().id)
-        if wrong := two_step_views.not_own_password(own, form.old.data):
-            form.old.errors = wrong
+        own_account = db.session.get_one(Account, get_actor().id)
+        if errors := two_step_views.not_own_password(own_account, form.old.data):
+            form.old.errors = errors
         elif not rules.strong(form.new.data):
             form.new.errors = format_refusal_lines(Refused(rules.WEAK_PASSWORD))
         else:
             new_hash = actions.hash_password(form.new.data)
             with begin_write() as at:
-                actions.change_password(get_actor(), own, new_hash, at)
-            login_user(SignedIn(current_user.full, own.epoch, current_user.two_steps))
+                actions.change_password(get_actor(), own_account, new_hash, at)
+            login_user(SignedIn(current_user.full, own_account.epoch, current_user.two_steps))
             return redirect(url_for("people.account", changed=1), 303)
     holdings = queries.holdings(get_actor().id, now())
     page = render_template(

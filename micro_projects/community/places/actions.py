@@ -61,36 +61,38 @@ def import_calendar(by: Actor, days: Iterable[DayLine], now: datetime) -> Calend
     """
     lines = list(days)
     years = {line.on.year for line in lines}
-    before = db.session.scalar(select(CalendarVersion.id).order_by(CalendarVersion.id.desc()).limit(1))
+    previous_version = db.session.scalar(
+        select(CalendarVersion.id).order_by(CalendarVersion.id.desc()).limit(1)
+    )
     # Numbered explicitly, because a sequence would not reuse the number shown in a rolled-back preview.
-    version = CalendarVersion(id=(before or 0) + 1, made_at=now, zone=str(ZONE))
+    version = CalendarVersion(id=(previous_version or 0) + 1, made_at=now, zone=str(ZONE))
     bulk.reserve_ids(CalendarVersion, 1)  # advance the sequence for servers still on the previous release
     db.session.add(version)
     db.session.flush()
-    firsts = {line.on.year: line for line in reversed(lines)}
+    first_by_year = {line.on.year: line for line in reversed(lines)}
     _put(
         CalendarYear,
         version.id,
         [
             {"year": year, "source": line.source, "provisional": line.provisional}
-            for year, line in sorted(firsts.items())
+            for year, line in sorted(first_by_year.items())
         ],
     )
     unusual = [line for line in lines if line.working != (line.on.weekday() < 5)]
     _put(
-        CalendarDay, version.id, [{"on": one.on, "working": one.working, "name": one.name} for one in unusual]
+        CalendarDay, version.id, [{"on": day.on, "working": day.working, "name": day.name} for day in unusual]
     )
-    if before is not None:
-        _keep(before, version.id, years)
+    if previous_version is not None:
+        _keep(previous_version, version.id, years)
     journal.write_audit_entry(
         by, "places.import_calendar", None, now, version=version.id, years=sorted(years)
     )
     db.session.flush()
-    top = db.session.scalars(
+    root = db.session.scalars(
         select(Place).where(Place.parent_id.is_(None)).order_by(Place.id).limit(1)
     ).first()
-    if top is not None:
-        place_hooks.calendar_created.emit(top, now)
+    if root is not None:
+        place_hooks.calendar_created.emit(root, now)
     return version
 
 
@@ -100,15 +102,15 @@ def _put(model: type[CalendarYear | CalendarDay], version: int, rows: list[dict[
         db.session.connection().execute(insert(model).values(version_id=version), rows)
 
 
-def _keep(before: int, version: int, replaced: set[int]) -> None:
-    """Copy the years not in `replaced` from the calendar version `before` to `version`."""
+def _keep(previous_version: int, version: int, replaced: set[int]) -> None:
+    """Copy the years not in `replaced` from the calendar version `previous_version` to `version`."""
     years = select(literal(version), CalendarYear.year, CalendarYear.source, CalendarYear.provisional).where(
-        CalendarYear.version_id == before, CalendarYear.year.not_in(replaced)
+        CalendarYear.version_id == previous_version, CalendarYear.year.not_in(replaced)
     )
     db.session.execute(
         insert(CalendarYear).from_select(["version_id", "year", "source", "provisional"], years)
     )
     days = select(literal(version), CalendarDay.on, CalendarDay.working, CalendarDay.name).where(
-        CalendarDay.version_id == before, extract("year", CalendarDay.on).not_in(replaced)
+        CalendarDay.version_id == previous_version, extract("year", CalendarDay.on).not_in(replaced)
     )
     db.session.execute(insert(CalendarDay).from_select(["version_id", "on", "working", "name"], days))

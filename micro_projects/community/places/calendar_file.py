@@ -70,32 +70,32 @@ class Changes:
 
 def read(rows: Sequence[Row]) -> tuple[list[Day], list[Fault]]:
     """Parse the rows and return the days and all faults. A blank source repeats the first one of its year."""
-    good: list[Day] = []
+    days: list[Day] = []
     faults: list[Fault] = []
-    seen: dict[date, int] = {}
+    line_by_date: dict[date, int] = {}
     years: dict[int, tuple[str, bool, int]] = {}
     for row in rows:
         on, provisional = row.cells["date"], bool(row.cells.get("provisional"))
         source = row.cells.get("source") or years.get(on.year, ("",))[0]
         if not source:
             faults.append(Fault(row.line, _SOURCE, key="source"))
-        if on in seen:
-            faults.append(Fault(row.line, _TWICE, {"other": seen[on]}))
-        seen.setdefault(on, row.line)
-        before = years.setdefault(on.year, (source, provisional, row.line))
-        if before[:2] != (source, provisional):
-            faults.append(Fault(row.line, _MIXED, {"other": before[2]}))
-        good.append(Day(on, row.cells["working"], row.cells.get("name", ""), source, provisional))
-    return good, faults
+        if on in line_by_date:
+            faults.append(Fault(row.line, _TWICE, {"other": line_by_date[on]}))
+        line_by_date.setdefault(on, row.line)
+        first_of_year = years.setdefault(on.year, (source, provisional, row.line))
+        if first_of_year[:2] != (source, provisional):
+            faults.append(Fault(row.line, _MIXED, {"other": first_of_year[2]}))
+        days.append(Day(on, row.cells["working"], row.cells.get("name", ""), source, provisional))
+    return days, faults
 
 
 def written(days: Sequence[Day]) -> str:
     """Serialise days as CSV in the import format."""
     text = StringIO()
-    lines = csv.writer(text)
+    writer = csv.writer(text)
     for day in days:
         working, provisional = "上班" if day.working else "放假", "是" if day.provisional else "否"  # zh only
-        lines.writerow([day.on.isoformat(), working, quoted(day.name), quoted(day.source), provisional])
+        writer.writerow([day.on.isoformat(), working, quoted(day.name), quoted(day.source), provisional])
     return SAMPLE + text.getvalue()
 
 
@@ -106,14 +106,17 @@ def laid_over(
 
     With `whole_years`, they replace their years entirely, except those in `partly`.
     """
-    named, years = {day.on: day for day in days}, _years(days)
-    whole = years.difference(partly) if whole_years else set()
-    others = [day for on, day in standing.days.items() if on.year in years and on not in named]
-    kept = [day for day in others if day.on.year not in whole]
-    gone = [day for day in others if day.on.year in whole]
-    changed = [day for on, day in named.items() if _works(day.on, standing) != day.working]
+    imported, years = {day.on: day for day in days}, _years(days)
+    replaced_years = years.difference(partly) if whole_years else set()
+    others = [day for on, day in standing.days.items() if on.year in years and on not in imported]
+    retained = [day for day in others if day.on.year not in replaced_years]
+    removed = [day for day in others if day.on.year in replaced_years]
+    changed = [day for on, day in imported.items() if _works(day.on, standing) != day.working]
     return Changes(
-        _as_of_year([*days, *kept], days, standing), changed, gone, len(named) - len(changed) + len(kept)
+        _as_of_year([*days, *retained], days, standing),
+        changed,
+        removed,
+        len(imported) - len(changed) + len(retained),
     )
 
 
@@ -122,27 +125,27 @@ def _years(days: Sequence[Day]) -> set[int]:
     return {day.on.year for day in days}
 
 
-def _works(on: date, standing: Standing) -> bool:
+def _works(on: date, current: Standing) -> bool:
     """Return whether the date is a working day in the current calendar."""
-    known = standing.days.get(on)
-    return known.working if known else on.weekday() < 5
+    special_day = current.days.get(on)
+    return special_day.working if special_day else on.weekday() < 5
 
 
-def _as_of_year(all_days: Sequence[Day], brought: Sequence[Day], standing: Standing) -> list[Day]:
+def _as_of_year(all_days: Sequence[Day], imported: Sequence[Day], current: Standing) -> list[Day]:
     """Return the calendar days sorted, each with its year's source and provisional flag as set by the imported days
-    `brought`.
+    `imported`.
 
     Importing only a few days does not make a year final.
     """
-    said: dict[int, tuple[str, bool]] = {}
-    for year in _years(brought):
-        lines = [day for day in brought if day.on.year == year]
+    source_by_year: dict[int, tuple[str, bool]] = {}
+    for year in _years(imported):
+        lines = [day for day in imported if day.on.year == year]
         source, provisional = lines[0].source, lines[0].provisional
         if len(lines) < ANNOUNCED:
-            before, provisional = standing.years.get(year, (source, True))
-            source = before if source in before else f"{before}；{source}"
-        said[year] = (source, provisional)
+            previous_source, provisional = current.years.get(year, (source, True))
+            source = previous_source if source in previous_source else f"{previous_source}；{source}"
+        source_by_year[year] = (source, provisional)
     return [
-        replace(day, source=said[day.on.year][0], provisional=said[day.on.year][1])
+        replace(day, source=source_by_year[day.on.year][0], provisional=source_by_year[day.on.year][1])
         for day in sorted(all_days, key=lambda day: day.on)
     ]

@@ -24,7 +24,7 @@ STAND_IN = "尚未公布：周一至周五，法定固定日期放假"  # zh onl
 _FESTIVALS = ("元旦", "春节", "清明节", "劳动节", "端午节", "中秋节", "国庆节")  # zh only
 # Fixed dates from 全国年节及纪念日放假办法 (2024). The other holidays move each year and must wait for the
 # notice.
-_FIXED = {(1, 1): "元旦", (5, 1): "劳动节", (5, 2): "劳动节"} | {(10, d): "国庆节" for d in (1, 2, 3)}
+_FIXED = {(1, 1): "元旦", (5, 1): "劳动节", (5, 2): "劳动节"} | {(10, day): "国庆节" for day in (1, 2, 3)}
 
 
 class Row(NamedTuple):
@@ -40,10 +40,10 @@ class Row(NamedTuple):
 def rows(years: Iterable[int] = YEARS) -> Iterator[Row]:
     """Yield every day of `years`, from official data where announced and provisional otherwise."""
     for year in years:
-        make = _announced if is_announced(year) else _stand_in
+        build_day = _announced if is_announced(year) else _stand_in
         day = date(year, 1, 1)
         while day.year == year:
-            yield make(day)
+            yield build_day(day)
             day += timedelta(days=1)
 
 
@@ -76,14 +76,14 @@ def complete_year(year: int, standing: Standing) -> list[Day]:
     return calendar_file.laid_over([*_find_new_december_days(year - 1, standing), *days], standing).days
 
 
-def _find_new_december_days(year: int, standing: Standing) -> list[Day]:
+def _find_new_december_days(year: int, current: Standing) -> list[Day]:
     """Return `year`'s December special days that the calendar lacks; the next year's notice may add them for New
     Year.
     """
     return [
         Day(on, working, name, ANNOUNCED, provisional=False)
         for on, (working, name) in _load_special_days(year).items()
-        if on.month == 12 and year in standing.years and on not in standing.days
+        if on.month == 12 and year in current.years and on not in current.days
     ]
 
 
@@ -93,17 +93,19 @@ def _load_special_days(year: int) -> Mapping[date, tuple[bool, str]]:
     import holidays  # 10 MB, and needed about once a year
 
     table = holidays.country_holidays("CN", years=year, language="zh_CN", expand=False)
-    named = {day: one for day, label in table.items() for one in _FESTIVALS if one in label}
+    festival_by_day = {
+        day: festival for day, label in table.items() for festival in _FESTIVALS if festival in label
+    }
 
     def name_festival(day: date) -> str:
         """Return the name of the Chinese public holiday that a day off belongs to, normally the nearest one."""
         if (
-            day.month == 10 and day not in named
+            day.month == 10 and day not in festival_by_day
         ):  # Mid-Autumn may be nearer, but these days are National Day's
             return _FESTIVALS[-1]
         if day.month == 12:
             return _FESTIVALS[0]
-        return named[min(named, key=lambda other: abs(other - day))]
+        return festival_by_day[min(festival_by_day, key=lambda other: abs(other - day))]
 
     days = {day: (False, name_festival(day)) for day in table if day.year == year}
     for worked in (day for day in table.weekend_workdays if day.year == year):

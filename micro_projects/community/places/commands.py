@@ -46,23 +46,25 @@ def import_calendar(
 
     The notice replaces its entire year. A spreadsheet or CSV file changes only the days it lists.
     """
-    with file.open("rb") as opened:
-        book = tables.read_workbook(opened.read(tables.LARGEST + 1))
-    standing = queries.standing_calendar()
+    with file.open("rb") as stream:
+        book = tables.read_workbook(stream.read(tables.LARGEST + 1))
+    current = queries.standing_calendar()
     if holiday_notice.is_notice(book.text):
         year = year or holiday_notice.find_year(book.text)
         days = holiday_notice.read(book.text, year)
-        changes = calendar_file.laid_over(days, standing, whole_years=True, partly=[year - 1])
+        changes = calendar_file.laid_over(days, current, whole_years=True, partly=[year - 1])
     else:
         days = _read_table(book, columns, remember=not check)
-        changes = calendar_file.laid_over(days, standing, whole_years=whole_years)
+        changes = calendar_file.laid_over(days, current, whole_years=whole_years)
     _say(changes)
     if check:
         return
-    lines = [actions.DayLine(d.on, d.working, d.name, d.source, d.provisional) for d in changes.days]
+    lines = [
+        actions.DayLine(day.on, day.working, day.name, day.source, day.provisional) for day in changes.days
+    ]
     with begin_write() as at:
         version = actions.import_calendar(CLOCK_ACTOR, lines, at)
-    years = sorted({d.on.year for d in days})
+    years = sorted({day.on.year for day in days})
     click.echo(f"calendar edition {version.id}: {', '.join(map(str, years))}")
 
 
@@ -71,11 +73,11 @@ def _read_table(book: tables.Workbook, columns: Sequence[str], *, remember: bool
     table = calendar_file.CALENDAR
     choices = said.told_in(table, columns)
     with explain_refusal(table):
-        read = tables.read(book, table, choices)
-    days, faults = calendar_file.read(read.rows)
-    report_reading(table, read, [*read.faults, *faults])
+        parsed = tables.read(book, table, choices)
+    days, faults = calendar_file.read(parsed.rows)
+    report_reading(table, parsed, [*parsed.faults, *faults])
     if remember:
-        remember_choices(table, choices, read.layouts)
+        remember_choices(table, choices, parsed.layouts)
     return days
 
 
@@ -105,20 +107,20 @@ def place() -> None:
 @click.option("--crs", type=click.Choice(list(SYSTEMS)), help="Coordinate system, if the file names none.")
 def import_map(community: str, file: Path, crs: str | None = None) -> None:
     """Import a community's map from a GeoJSON FILE. COMMUNITY is its name or code, such as FT-LH."""
-    found = queries.named(community)
-    with file.open("rb") as opened:
-        data = opened.read(map_rules.LARGEST + 1)
-    grids = {grid.code for grid in queries.grids(found.id)}
-    checked = map_rules.read(data, grids)
-    if (named := map_rules.find_system(data)) is None:
-        checked = map_rules.read(data, grids, system=crs or _ask_for_system())
-    elif crs not in (None, named):
+    area = queries.named(community)
+    with file.open("rb") as stream:
+        data = stream.read(map_rules.LARGEST + 1)
+    grids = {grid.code for grid in queries.grids(area.id)}
+    parsed_map = map_rules.read(data, grids)
+    if (declared_system := map_rules.find_system(data)) is None:
+        parsed_map = map_rules.read(data, grids, system=crs or _ask_for_system())
+    elif crs not in (None, declared_system):
         raise click.UsageError(
-            f"the file says that its coordinates are {named}: correct it, or leave out --crs"
+            f"the file says that its coordinates are {declared_system}: correct it, or leave out --crs"
         )
     with begin_write() as at:
-        row = map_actions.put_map(CLOCK_ACTOR, found, checked, at)
-    click.echo(f"map of {found.code}, edition {row.edition}: {len(checked.grids)} grids")
+        row = map_actions.put_map(CLOCK_ACTOR, area, parsed_map, at)
+    click.echo(f"map of {area.code}, edition {row.edition}: {len(parsed_map.grids)} grids")
 
 
 def _ask_for_system() -> str:

@@ -53,10 +53,10 @@ def is_notice(text: str) -> bool:
 
 def find_year(text: str) -> int:
     """Return the year in the notice's title or first sentence. Raises `Refused` (422) if there is none."""
-    found = re.search(r"(20\d\d)年(?:部分节假日|元旦)", "".join(text.split()))  # zh only
-    if found is None:
+    match = re.search(r"(20\d\d)年(?:部分节假日|元旦)", "".join(text.split()))  # zh only
+    if match is None:
         raise Refused(NO_YEAR)
-    return int(found[1])
+    return int(match[1])
 
 
 def read(text: str, year: int) -> list[Day]:
@@ -67,57 +67,57 @@ def read(text: str, year: int) -> list[Day]:
     """
     special: dict[date, tuple[bool, str]] = {}
     lines = filter(None, ("".join(line.split()) for line in text.splitlines()))
-    for name, said in _ITEM.findall(_BROKEN.sub("", "\n".join(lines))):
-        for sentence in re.split(r"[。；;]", said):  # zh only
+    for name, item_text in _ITEM.findall(_BROKEN.sub("", "\n".join(lines))):
+        for sentence in re.split(r"[。；;]", item_text):  # zh only
             if "上班" in sentence:  # zh only
                 special |= dict.fromkeys(_days(sentence, year), (True, f"{name}调休上班"))  # zh only
             elif "放假" in sentence:  # zh only
                 special |= dict.fromkeys(_span(sentence, year), (False, name))
             for clause in _INSTEAD.findall(sentence):
                 special |= dict.fromkeys(_days(clause, year), (False, name))
-    read_of = "".join(name for working, name in special.values() if not working)
-    named = sum(feast in read_of for feast in _FEASTS)
-    require(named >= FEWEST, NO_HOLIDAYS, found=named, wanted=FEWEST)
+    holiday_names = "".join(name for working, name in special.values() if not working)
+    festival_count = sum(feast in holiday_names for feast in _FEASTS)
+    require(festival_count >= FEWEST, NO_HOLIDAYS, found=festival_count, wanted=FEWEST)
     source = f"国务院办公厅关于{year}年部分节假日安排的通知"  # zh only
     first, count = date(year, 1, 1), (date(year + 1, 1, 1) - date(year, 1, 1)).days
-    every = (first + timedelta(days=n) for n in range(count))
+    all_days = (first + timedelta(days=offset) for offset in range(count))
     december = sorted(day for day in special if (day.year, day.month) == (year - 1, 12))
     return [
         Day(day, *special.get(day, (day.weekday() < 5, "")), source=source, provisional=False)
-        for day in (*december, *every)
+        for day in (*december, *all_days)
     ]
 
 
 def _span(sentence: str, year: int) -> list[date]:
     """Return every date of the first date range in the sentence; empty if it has none."""
-    found = _SPAN.search(sentence)
-    if found is None:
+    match = _SPAN.search(sentence)
+    if match is None:
         return []
-    first = _day(found.groups()[:4], year, 1)
-    last = _day(found.groups()[4:], year, first.month) if found[7] else first
-    return [first + timedelta(days=n) for n in range((last - first).days + 1)]
+    first = _day(match.groups()[:4], year, 1)
+    last = _day(match.groups()[4:], year, first.month) if match[7] else first
+    return [first + timedelta(days=offset) for offset in range((last - first).days + 1)]
 
 
 def _days(sentence: str, year: int) -> list[date]:
     """Return each date mentioned in the sentence."""
     days: list[date] = []
-    for found in _ONE.finditer(sentence):
-        goes_on = days and not found[2]  # a day without a month is in the last month mentioned
-        within = (days[-1].year, days[-1].month) if goes_on else (year, 1)
-        days.append(_day(found.groups(), *within))
+    for match in _ONE.finditer(sentence):
+        same_month = days and not match[2]  # a day without a month is in the last month mentioned
+        defaults = (days[-1].year, days[-1].month) if same_month else (year, 1)
+        days.append(_day(match.groups(), *defaults))
     return days
 
 
-def _day(said: tuple[str | None, ...], year: int, month: int) -> date:
+def _day(groups: tuple[str | None, ...], year: int, month: int) -> date:
     """Build a date from the (year, month, day, weekday remark) matched in a holiday notice, defaulting to `year`
     and `month`. Raises `Refused` if it does not exist or is not the stated weekday.
     """
-    own_year, own_month, day, aside = said
+    own_year, own_month, day, remark = groups
     try:
-        made = date(int(own_year or year), int(own_month or month), int(day or 0))
-    except ValueError as wrong:
-        raise Refused(NO_SUCH_DAY) from wrong
-    weekday = re.search(rf"(?:周|星期)([{_WEEK}])", aside or "")  # zh only
-    if weekday and _WEEK.index(weekday[1]) != made.weekday():
-        raise Refused(OTHER_YEAR, day=made.isoformat(), said=weekday[0], year=str(year))
-    return made
+        parsed = date(int(own_year or year), int(own_month or month), int(day or 0))
+    except ValueError as error:
+        raise Refused(NO_SUCH_DAY) from error
+    weekday = re.search(rf"(?:周|星期)([{_WEEK}])", remark or "")  # zh only
+    if weekday and _WEEK.index(weekday[1]) != parsed.weekday():
+        raise Refused(OTHER_YEAR, day=parsed.isoformat(), said=weekday[0], year=str(year))
+    return parsed

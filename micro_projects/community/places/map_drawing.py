@@ -95,41 +95,51 @@ class Drawing:
 
 def draw(map_: Map) -> Drawing:
     """Project a map into a drawing, simplifying it to at most `POINTS` points."""
-    to, step = projection(map_.extent), 1
+    projector, step = projection(map_.extent), 1
     while True:
         rings = {
             grid.code: [
-                _thinned([to.place(*p) for p in ring], step) for poly in grid.polygons for ring in poly
+                _thinned([projector.place(*position) for position in ring], step)
+                for poly in grid.polygons
+                for ring in poly
             ]
             for grid in map_.grids
         }
-        ways = [_thinned([to.place(*p) for p in line.points], step) for line in map_.lines]
-        if step > SIDE or sum(map(len, [*ways, *(r for some in rings.values() for r in some)])) <= POINTS:
+        roads = [
+            _thinned([projector.place(*position) for position in line.points], step) for line in map_.lines
+        ]
+        if (
+            step > SIDE
+            or sum(map(len, [*roads, *(outline for grid_rings in rings.values() for outline in grid_rings)]))
+            <= POINTS
+        ):
             break
         step *= 2
     areas = tuple(
         Area(
-            g.code,
-            "".join(f"{_path(r)}Z" for r in rings[g.code]),
-            *_name_at([[to.place(*p) for p in ring] for ring in _main(g.polygons)]),
+            map_grid.code,
+            "".join(f"{_path(outline)}Z" for outline in rings[map_grid.code]),
+            *_name_at(
+                [[projector.place(*position) for position in ring] for ring in _main(map_grid.polygons)]
+            ),
         )
-        for g in map_.grids
+        for map_grid in map_.grids
     )
     return Drawing(
-        to,
+        projector,
         areas,
-        tuple(Way(line.kind, _path(way)) for line, way in zip(map_.lines, ways, strict=True)),
-        tuple(Named(spot.name, *to.place(*spot.at)) for spot in map_.spots),
+        tuple(Way(line.kind, _path(road)) for line, road in zip(map_.lines, roads, strict=True)),
+        tuple(Named(spot.name, *projector.place(*spot.at)) for spot in map_.spots),
     )
 
 
 def _thinned(points: Sequence[Spot], step: int) -> list[Spot]:
     """Drop the points closer than `step` to the previous retained one; the endpoints always stay."""
-    kept = [points[0]]
+    retained = [points[0]]
     for point in points[1:-1]:
-        if abs(point[0] - kept[-1][0]) + abs(point[1] - kept[-1][1]) >= step:
-            kept.append(point)
-    return [*kept, points[-1]]
+        if abs(point[0] - retained[-1][0]) + abs(point[1] - retained[-1][1]) >= step:
+            retained.append(point)
+    return [*retained, points[-1]]
 
 
 def _path(points: Sequence[Spot]) -> str:
@@ -153,7 +163,7 @@ def _name_at(rings: Sequence[Sequence[Spot]]) -> Spot:
     stretches = list(zip(crossed[::2], crossed[1::2], strict=False))
     if not stretches:
         return rings[0][0]
-    left, right = max(stretches, key=lambda s: s[1] - s[0])
+    left, right = max(stretches, key=lambda stretch: stretch[1] - stretch[0])
     return round((left + right) / 2), round(y)
 
 
@@ -174,23 +184,29 @@ _AROUND = ((1, 0), (-1, 0), (0, 1), (0, -1), (1, 1), (-1, -1), (1, -1), (-1, 1))
 
 def apart(dots: Sequence[Dot], to: Projection) -> list[Dot]:
     """Return the markers, moving overlapping ones to an adjacent free position where possible."""
-    taken: dict[tuple[int, int], Dot] = {}
+    occupied: dict[tuple[int, int], Dot] = {}
     placed = []
     for dot in dots:
-        here = next((d for d in _beside(dot, to) if not _covers(d, taken)), dot)
-        taken[here.x // APART, here.y // APART] = here
-        placed.append(here)
+        marker = next((candidate for candidate in _beside(dot, to) if not _covers(candidate, occupied)), dot)
+        occupied[marker.x // APART, marker.y // APART] = marker
+        placed.append(marker)
     return placed
 
 
-def _beside(dot: Dot, to: Projection) -> list[Dot]:
+def _beside(dot: Dot, projector: Projection) -> list[Dot]:
     """Return a marker's candidate positions: its own, then the adjacent ones inside the drawing."""
     moved = [(dot.x + dx * APART, dot.y + dy * APART) for dx, dy in _AROUND]
-    return [dot, *(dot._replace(x=x, y=y) for x, y in moved if 0 < x < to.width and 0 < y < to.height)]
+    return [
+        dot,
+        *(dot._replace(x=x, y=y) for x, y in moved if 0 < x < projector.width and 0 < y < projector.height),
+    ]
 
 
-def _covers(dot: Dot, taken: dict[tuple[int, int], Dot]) -> bool:
+def _covers(dot: Dot, occupied: dict[tuple[int, int], Dot]) -> bool:
     """Return whether a marker would overlap one already placed."""
     column, row = dot.x // APART, dot.y // APART
-    near = (taken.get((column + dx, row + dy)) for dx in (-1, 0, 1) for dy in (-1, 0, 1))
-    return any(n is not None and max(abs(n.x - dot.x), abs(n.y - dot.y)) < APART for n in near)
+    near = (occupied.get((column + dx, row + dy)) for dx in (-1, 0, 1) for dy in (-1, 0, 1))
+    return any(
+        neighbour is not None and max(abs(neighbour.x - dot.x), abs(neighbour.y - dot.y)) < APART
+        for neighbour in near
+    )

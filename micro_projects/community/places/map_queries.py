@@ -82,7 +82,7 @@ def edition(map_id: int) -> Edition:
 def _edition(database: str, map_id: int) -> Edition:
     """Load and draw a map version; `database` only separates the cache entries."""
     row = db.session.get_one(PlaceMap, map_id)
-    grids = {g.code: GridName(g.id, g.name, g.name_en) for g in queries.grids(row.place_id)}
+    grids = {grid.code: GridName(grid.id, grid.name, grid.name_en) for grid in queries.grids(row.place_id)}
     map_ = map_rules.read(row.geojson.encode(), grids.keys(), kept=True)
     place = queries.code_of(row.place_id)
     return Edition(row.id, place, row.edition, map_, draw(map_), grids)
@@ -90,7 +90,7 @@ def _edition(database: str, map_id: int) -> Edition:
 
 def looked_at(place: Place, map_: Map) -> Edition:
     """Return an unsaved map as a version, for previewing."""
-    grids = {g.code: GridName(g.id, g.name, g.name_en) for g in queries.grids(place.id)}
+    grids = {grid.code: GridName(grid.id, grid.name, grid.name_en) for grid in queries.grids(place.id)}
     return Edition(0, place.code, editions(place.id) + 1, map_, draw(map_), grids)
 
 

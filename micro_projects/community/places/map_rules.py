@@ -33,9 +33,9 @@ UNIT = 1_000_000
 _MEND = N_("请改好文件，再上传一次；现在用的地图没有变。")
 
 
-def _refusal(code: str, why: str, mend: str = _MEND) -> Refusal:
-    """Return a 422 refusal for an invalid map; `mend` is the next step."""
-    return Refusal(f"map_{code}", why, mend, 422)
+def _refusal(code: str, why: str, next_step: str = _MEND) -> Refusal:
+    """Return a 422 refusal for an invalid map; `next_step` is the next step."""
+    return Refusal(f"map_{code}", why, next_step, 422)
 
 
 TOO_LARGE = _refusal(
@@ -128,7 +128,7 @@ class Map:
     @property
     def extent(self) -> Extent:
         """Return the bounding box of the grids."""
-        return _around([p for grid in self.grids for polygon in grid.polygons for p in polygon[0]])
+        return _around([point for grid in self.grids for polygon in grid.polygons for point in polygon[0]])
 
     def grid_at(self, lon: int, lat: int) -> str:
         """Return the code of the map's grid that contains a position (in millionths of a degree), or ""."""
@@ -153,13 +153,19 @@ class Map:
     def written(self) -> str:
         """Serialise the validated features as compact GeoJSON."""
         features = [
-            _feature("MultiPolygon", [[_degrees(r) for r in p] for p in g.polygons], {"grid": g.code})
-            for g in self.grids
+            _feature(
+                "MultiPolygon",
+                [[_degrees(ring) for ring in polygon] for polygon in grid.polygons],
+                {"grid": grid.code},
+            )
+            for grid in self.grids
         ]
-        features += [_feature("LineString", _degrees(n.points), {"kind": n.kind}) for n in self.lines]
-        features += [_feature("Point", _degrees((s.at,))[0], {"name": s.name}) for s in self.spots]
-        whole = {"type": "FeatureCollection", "features": features}
-        return json.dumps(whole, ensure_ascii=False, separators=(",", ":"))
+        features += [
+            _feature("LineString", _degrees(road.points), {"kind": road.kind}) for road in self.lines
+        ]
+        features += [_feature("Point", _degrees((spot.at,))[0], {"name": spot.name}) for spot in self.spots]
+        document = {"type": "FeatureCollection", "features": features}
+        return json.dumps(document, ensure_ascii=False, separators=(",", ":"))
 
 
 def read(data: bytes, codes: Set[str], *, kept: bool = False, system: str = "wgs84") -> Map:
@@ -171,27 +177,32 @@ def read(data: bytes, codes: Set[str], *, kept: bool = False, system: str = "wgs
     require(kept or len(data) <= LARGEST, TOO_LARGE)
     require(b"<kml" not in data[:1000].lower(), KML)
     require(not data.startswith((b"PK", b"\0\0\x27\x0a")), SHAPEFILE)
-    whole = _json(data)
-    system = _read_system(whole) or system
-    if isinstance(whole, dict) and whole.get("type") == "Feature":
-        whole = {"type": "FeatureCollection", "features": [whole]}
-    require(isinstance(whole, dict) and whole.get("type") == "FeatureCollection", NOT_COLLECTION)
-    require(isinstance(whole.get("features"), list), NOT_COLLECTION)
-    reading = _Reading(codes, system)
-    for n, feature in enumerate(whole["features"], 1):
-        reading.take(n, feature)
-    return reading.made()
+    document = _json(data)
+    system = _read_system(document) or system
+    if isinstance(document, dict) and document.get("type") == "Feature":
+        document = {"type": "FeatureCollection", "features": [document]}
+    require(isinstance(document, dict) and document.get("type") == "FeatureCollection", NOT_COLLECTION)
+    require(isinstance(document.get("features"), list), NOT_COLLECTION)
+    builder = _Reading(codes, system)
+    for feature_number, feature in enumerate(document["features"], 1):
+        builder.take(feature_number, feature)
+    return builder.made()
 
 
 def codes_in(data: bytes) -> set[str]:
     """Return the grid codes in a GeoJSON file (empty if it is malformed), for validating it without a community."""
     try:
-        whole = _json(data)
-        listed = whole.get("features", [whole])
-        named = [about.get(name) for one in listed if (about := one.get("properties")) for name in GRID]
+        document = _json(data)
+        features = document.get("features", [document])
+        codes = [
+            properties.get(name)
+            for feature in features
+            if (properties := feature.get("properties"))
+            for name in GRID
+        ]
     except (Refused, AttributeError, TypeError):
         return set()  # `read` reports the error
-    return {code.strip().upper() for code in named if isinstance(code, str)}
+    return {code.strip().upper() for code in codes if isinstance(code, str)}
 
 
 def find_system(data: bytes) -> str | None:
@@ -207,13 +218,13 @@ _SYSTEM_NAMES = {
 }
 
 
-def _read_system(whole: Any) -> str | None:
+def _read_system(document: Any) -> str | None:
     """Return the system in a GeoJSON object's `crs`, or None without one. Raises `Refused` for an unknown one."""
-    crs = whole.get("crs") if isinstance(whole, dict) else None
+    crs = document.get("crs") if isinstance(document, dict) else None
     if crs is None:
         return None
-    about = crs.get("properties") if isinstance(crs, dict) else None
-    name = about.get("name") if isinstance(about, dict) else crs
+    properties = crs.get("properties") if isinstance(crs, dict) else None
+    name = properties.get("name") if isinstance(properties, dict) else crs
     for system, pattern in _SYSTEM_NAMES.items():
         if isinstance(name, str) and re.search(pattern, name, re.IGNORECASE):
             return system
@@ -224,13 +235,13 @@ def _json(data: bytes) -> Any:
     """Parse UTF-8 JSON, rejecting NaN and Infinity. Raises `Refused` if it is invalid."""
     try:
         return json.loads(data.decode("utf-8-sig"), parse_constant=_no_number)
-    except (ValueError, RecursionError) as wrong:
-        raise Refused(NOT_JSON) from wrong
+    except (ValueError, RecursionError) as error:
+        raise Refused(NOT_JSON) from error
 
 
-def _no_number(word: str) -> NoReturn:
+def _no_number(constant: str) -> NoReturn:
     """Reject a non-standard JSON constant such as NaN."""
-    raise ValueError(word)
+    raise ValueError(constant)
 
 
 class _Reading:
@@ -246,89 +257,102 @@ class _Reading:
 
     def take(self, n: int, feature: Any) -> None:
         """Validate feature number `n` and add it as a grid, line or landmark."""
-        whole = isinstance(feature, dict) and feature.get("type") == "Feature"
-        require(whole, NOT_FEATURE, n=n)
-        shape, about = feature.get("geometry"), feature.get("properties")
-        require(isinstance(shape, dict) and isinstance(about, dict), NOT_FEATURE, n=n)
-        kind, inner = shape.get("type"), shape.get("coordinates")
+        is_feature = isinstance(feature, dict) and feature.get("type") == "Feature"
+        require(is_feature, NOT_FEATURE, n=n)
+        shape, properties = feature.get("geometry"), feature.get("properties")
+        require(isinstance(shape, dict) and isinstance(properties, dict), NOT_FEATURE, n=n)
+        kind, coordinates = shape.get("type"), shape.get("coordinates")
         if kind in ("Polygon", "MultiPolygon"):
             self._grid(
                 n,
-                next((about[name] for name in GRID if about.get(name)), None),
-                [inner] if kind == "Polygon" else inner,
+                next((properties[name] for name in GRID if properties.get(name)), None),
+                [coordinates] if kind == "Polygon" else coordinates,
             )
         elif kind in ("LineString", "MultiLineString"):
-            require(about.get("kind") in KINDS, WRONG_KIND, n=n)
-            for line in [inner] if kind == "LineString" else _list(n, inner):
+            require(properties.get("kind") in KINDS, WRONG_KIND, n=n)
+            for line in [coordinates] if kind == "LineString" else _list(n, coordinates):
                 points = self._positions(n, line)
                 require(len(points) > 1, SHORT_LINE, n=n)
-                self.lines.append(Line(about["kind"], points))
+                self.lines.append(Line(properties["kind"], points))
         else:
             require(kind == "Point", WRONG_SHAPE, n=n)
-            name = about.get("name")
+            name = properties.get("name")
             name = " ".join(name.split()) if isinstance(name, str) else ""
             require(0 < len(name) <= LONGEST_NAME and name.isprintable(), WRONG_NAME, n=n)
-            self.spots.append(Spot(name, self._positions(n, [inner])[0]))
+            self.spots.append(Spot(name, self._positions(n, [coordinates])[0]))
 
-    def _grid(self, n: int, code: Any, polygons: Any) -> None:
+    def _grid(self, feature_number: int, code: Any, polygons: Any) -> None:
         """Validate a grid's code and polygons, and add it."""
-        require(isinstance(code, str) and code.strip(), NO_CODE, n=n)
-        code = next((known for known in self.codes if known.casefold() == code.strip().casefold()), code)
-        require(code in self.codes, UNKNOWN_GRID, n=n, grid=code[:40])
+        require(isinstance(code, str) and code.strip(), NO_CODE, n=feature_number)
+        code = next(
+            (grid_code for grid_code in self.codes if grid_code.casefold() == code.strip().casefold()), code
+        )
+        require(code in self.codes, UNKNOWN_GRID, n=feature_number, grid=code[:40])
         require(code not in self.grids, TWICE, grid=code)
-        drawn = [[self._ring(n, ring) for ring in _list(n, p)] for p in _list(n, polygons)]
+        parsed = [
+            [self._ring(feature_number, ring) for ring in _list(feature_number, polygon)]
+            for polygon in _list(feature_number, polygons)
+        ]
         # Merging plots leaves slivers, as holes or parts, that have no area after rounding; drop them.
-        made = tuple(tuple(filter(doubled_area, rings)) for rings in drawn if doubled_area(rings[0]))
-        require(made, FLAT_RING, n=n)
-        self.grids[code] = Grid(code, made)
+        valid_polygons = tuple(
+            tuple(filter(doubled_area, rings)) for rings in parsed if doubled_area(rings[0])
+        )
+        require(valid_polygons, FLAT_RING, n=feature_number)
+        self.grids[code] = Grid(code, valid_polygons)
 
-    def _ring(self, n: int, ring: Any) -> Ring:
+    def _ring(self, feature_number: int, ring: Any) -> Ring:
         """Validate a polygon ring and return it closed."""
-        points = self._positions(n, ring)
+        points = self._positions(feature_number, ring)
         if points[0] != points[-1]:
             points += points[:1]  # some tools omit the closing point
-        require(len(points) > 3, OPEN_RING, n=n)
+        require(len(points) > 3, OPEN_RING, n=feature_number)
         return points
 
-    def _positions(self, n: int, listed: Any) -> tuple[Position, ...]:
-        """Validate the GeoJSON coordinates of feature number `n`, counting them against the file's limit; return
+    def _positions(self, feature_number: int, coordinates: Any) -> tuple[Position, ...]:
+        """Validate the GeoJSON coordinates of feature number `feature_number`, counting them against the file's limit; return
         them in millionths of a degree.
         """
-        self.left -= len(_list(n, listed))
+        self.left -= len(_list(feature_number, coordinates))
         require(self.left >= 0, TOO_MANY)
-        return tuple(_position(n, p, self.system) for p in listed)
+        return tuple(_position(feature_number, point, self.system) for point in coordinates)
 
     def made(self) -> Map:
         """Return the finished map. Raises `Refused` if it has no grids or is too wide."""
         require(self.grids, NO_GRIDS)
-        made = Map(tuple(self.grids[c] for c in sorted(self.grids)), tuple(self.lines), tuple(self.spots))
-        everything = [p for g in made.grids for polygon in g.polygons for ring in polygon for p in ring]
-        everything += [p for line in made.lines for p in line.points] + [s.at for s in made.spots]
-        west, south, east, north = _around(everything)
+        map_ = Map(
+            tuple(self.grids[code] for code in sorted(self.grids)), tuple(self.lines), tuple(self.spots)
+        )
+        all_points = [
+            point for grid in map_.grids for polygon in grid.polygons for ring in polygon for point in ring
+        ]
+        all_points += [point for line in map_.lines for point in line.points] + [
+            spot.at for spot in map_.spots
+        ]
+        west, south, east, north = _around(all_points)
         require(east - west < WIDEST and north - south < WIDEST, TOO_WIDE)
-        return made
+        return map_
 
 
-def _list(n: int, value: Any) -> list[Any]:
-    """Return `value` if it is a non-empty list, else raise `Refused` for feature number `n`."""
-    require(isinstance(value, list) and value, WRONG_POSITION, n=n)
+def _list(feature_number: int, value: Any) -> list[Any]:
+    """Return `value` if it is a non-empty list, else raise `Refused` for feature number `feature_number`."""
+    require(isinstance(value, list) and value, WRONG_POSITION, n=feature_number)
     return list(value)
 
 
-def _position(n: int, pair: Any, system: str) -> Position:
-    """Validate a coordinate pair of feature number `n` and return it in millionths of a degree."""
-    require(isinstance(pair, list) and len(pair) in (2, 3), WRONG_POSITION, n=n)
-    numbers = all(type(v) in (int, float) for v in pair)  # infinity fails the range check below
-    require(numbers, WRONG_POSITION, n=n)
-    require(not (abs(pair[0]) <= 90 < abs(pair[1]) <= 180), LATITUDE_FIRST, n=n)
-    require(abs(pair[0]) <= 180 and abs(pair[1]) <= 90, OFF_EARTH, n=n)
+def _position(feature_number: int, pair: Any, system: str) -> Position:
+    """Validate a coordinate pair of feature number `feature_number` and return it in millionths of a degree."""
+    require(isinstance(pair, list) and len(pair) in (2, 3), WRONG_POSITION, n=feature_number)
+    numbers = all(type(value) in (int, float) for value in pair)  # infinity fails the range check below
+    require(numbers, WRONG_POSITION, n=feature_number)
+    require(not (abs(pair[0]) <= 90 < abs(pair[1]) <= 180), LATITUDE_FIRST, n=feature_number)
+    require(abs(pair[0]) <= 180 and abs(pair[1]) <= 90, OFF_EARTH, n=feature_number)
     lon, lat = convert_to_wgs84(pair[0], pair[1], system)
     return round(lon * UNIT), round(lat * UNIT)
 
 
 def _around(points: list[Position]) -> Extent:
     """Return the bounding box of the points."""
-    lons, lats = [p[0] for p in points], [p[1] for p in points]
+    lons, lats = [point[0] for point in points], [point[1] for point in points]
     return Extent(min(lons), min(lats), max(lons), max(lats))
 
 
@@ -381,7 +405,7 @@ def _degrees(points: tuple[Position, ...]) -> list[list[float]]:
     return [[lon / UNIT, lat / UNIT] for lon, lat in points]
 
 
-def _feature(kind: str, coordinates: Any, about: dict[str, str]) -> dict[str, Any]:
+def _feature(kind: str, coordinates: Any, properties: dict[str, str]) -> dict[str, Any]:
     """Return a GeoJSON feature with this geometry type, coordinates and properties."""
     shape = {"type": kind, "coordinates": coordinates}
-    return {"type": "Feature", "properties": about, "geometry": shape}
+    return {"type": "Feature", "properties": properties, "geometry": shape}

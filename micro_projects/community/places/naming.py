@@ -18,7 +18,7 @@ _ENDINGS = {
 _USUAL = {"district": "区 县 市", "subdistrict": "街道", "community": "社区"}  # zh only
 """Suffixes implied by a bare name. Towns and villages are excluded, as one of the same name may exist."""
 _OFFICES = {"办事处": "subdistrict", "居委会": "community", "居民委员会": "community"}  # zh only
-_DIGITS = {c: n for n, c in enumerate("一二三四五六七八九", 1)}  # zh only
+_DIGITS = {numeral: value for value, numeral in enumerate("一二三四五六七八九", 1)}  # zh only
 _NUMBER = r"(\d{1,4}|[二三四五六七八九]?十[一二三四五六七八九]?|[一二三四五六七八九])"  # zh only
 _COUNTED = re.compile(f"第?{_NUMBER}号?网格|网格{_NUMBER}")  # zh only
 
@@ -38,22 +38,24 @@ def usual(level: str, name: str) -> str:
     莲花社区.
     """  # zh only
     plain = _without_office(name) or name
-    if level == "grid" and (counted := _COUNTED.fullmatch(plain)):
-        return f"第{_number(counted[1] or counted[2])}网格"  # zh only
+    if level == "grid" and (match := _COUNTED.fullmatch(plain)):
+        return f"第{_number(match[1] or match[2])}网格"  # zh only
     return plain + _USUAL[level].split()[0] if level in _USUAL and plain == bare(level, plain) else plain
 
 
 def shorten_grid(name: str, community: str) -> str:
     """Return a grid's name in standard form, without its community's: 桃源社区2网格, 02 → 第2网格."""  # zh only
-    own = re.sub(rf"^{re.escape(bare('community', community))}(?:社区|村)?[-·]?", "", name) or name  # zh only
-    return usual("grid", own if "网格" in own else f"{own}网格")  # zh only
+    grid_name = (
+        re.sub(rf"^{re.escape(bare('community', community))}(?:社区|村)?[-·]?", "", name) or name
+    )  # zh only
+    return usual("grid", grid_name if "网格" in grid_name else f"{grid_name}网格")  # zh only
 
 
-def _number(said: str) -> int:
+def _number(numeral: str) -> int:
     """Parse digits or a Chinese numeral below 100."""
-    if said.isdecimal():
-        return int(said)
-    tens, ten, ones = said.rpartition("十")  # zh only
+    if numeral.isdecimal():
+        return int(numeral)
+    tens, ten, ones = numeral.rpartition("十")  # zh only
     return (_DIGITS.get(tens, 1) * 10 if ten else 0) + _DIGITS.get(ones, 0)
 
 
@@ -61,7 +63,7 @@ def _also(level: str, name: str) -> set[str]:
     """Return an area's alternative names, with and without its level and office suffixes."""
     plain = _without_office(name) or name
     short, office = bare(level, plain), re.sub("(?<=街道)办$", "", plain)  # zh only
-    return {short, plain, office, *(plain + word for word in _USUAL[level].split() if plain == short)}
+    return {short, plain, office, *(plain + suffix for suffix in _USUAL[level].split() if plain == short)}
 
 
 def found(typed: str, known: Mapping[Key, str], under: Key = ()) -> Sequence[Key]:
@@ -80,10 +82,10 @@ class Names:
         code.
         """
         self._ways: tuple[dict[str, list[Key]], ...] = tuple(defaultdict(list) for _ in range(4))
-        codes, own, joined, short = self._ways
+        codes, own_names, joined, short = self._ways
         for key, code in known.items():
             codes[code.upper()].append(key)
-            own[key[-1]].append(key)
+            own_names[key[-1]].append(key)
             for name in {"".join(key[start:]) for start in range(len(key))}:
                 joined[name].append(key)
             if len(key) < 4:
@@ -97,11 +99,13 @@ class Names:
         """Return the areas below `under` that match `typed`, trying the code, own name, joined names and short name
         in turn.
         """
-        said = _without_office(typed)
-        level = next((level for word, level in _OFFICES.items() if typed.endswith(word)), "grid")
-        meant = usual(level, typed)
-        for way, name in zip(self._ways, (said.upper(), said, said, meant), strict=True):
-            fits = [key for key in way.get(name, ()) if key[: len(under)] == under]
-            if fits:
-                return fits
+        stripped = _without_office(typed)
+        level = next((level for suffix, level in _OFFICES.items() if typed.endswith(suffix)), "grid")
+        standard_name = usual(level, typed)
+        for index, name in zip(
+            self._ways, (stripped.upper(), stripped, stripped, standard_name), strict=True
+        ):
+            matches = [key for key in index.get(name, ()) if key[: len(under)] == under]
+            if matches:
+                return matches
         return []

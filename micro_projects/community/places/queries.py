@@ -69,8 +69,8 @@ def _at(path: str) -> Select[Place]:
 
 def community(code: str) -> Place:
     """Return the community with this code. Raises `Refused` (404) if there is none or it is another kind of area."""
-    there = _of_code(code)
-    return require_found(there if there and there.level == "community" else None, NO_PLACE)
+    area = _of_code(code)
+    return require_found(area if area and area.level == "community" else None, NO_PLACE)
 
 
 def by_names() -> dict[Key, Place]:
@@ -84,11 +84,13 @@ def by_names() -> dict[Key, Place]:
 
 def named(typed: str, level: str = "community") -> Place:
     """Return the area of `level` ("" for any) with this code or name. Raises `Refused` if none or several match."""
-    every = by_names()
-    fits = [every[key] for key in naming.found(typed, {key: row.code for key, row in every.items()})]
-    fits = [row for row in fits if level in ("", row.level)]
-    require(len(fits) < 2, SEVERAL_PLACES, codes="、".join(row.code for row in fits))
-    return require_found(fits[0] if fits else None, NO_PLACE)
+    all_places = by_names()
+    matches = [
+        all_places[key] for key in naming.found(typed, {key: row.code for key, row in all_places.items()})
+    ]
+    matches = [row for row in matches if level in ("", row.level)]
+    require(len(matches) < 2, SEVERAL_PLACES, codes="、".join(row.code for row in matches))
+    return require_found(matches[0] if matches else None, NO_PLACE)
 
 
 def district() -> Place | None:
@@ -131,10 +133,10 @@ def directory(every: Sequence[Place]) -> list[tuple[Place, list[Place]]]:
     """Group communities under their parent areas, in one query; empty if there are at most `MANY`."""
     if len(every) <= MANY:
         return []
-    under: dict[int | None, list[Place]] = {}
-    for one in every:
-        under.setdefault(one.parent_id, []).append(one)
-    return [(above, under[above.id]) for above in db.session.scalars(*_with_ids(list(under)))]
+    by_parent: dict[int | None, list[Place]] = {}
+    for area in every:
+        by_parent.setdefault(area.parent_id, []).append(area)
+    return [(parent, by_parent[parent.id]) for parent in db.session.scalars(*_with_ids(list(by_parent)))]
 
 
 @built_once
@@ -145,12 +147,14 @@ def _with_ids(ids: Sequence[int | None]) -> Select[Place]:
 
 def choices(every: Sequence[Place], name: Callable[[Place], str] = attrgetter("name")) -> dict[str, str]:
     """Return select labels by area code, distinguishing equal names by their parent area and then by code."""
-    names = [name(one) for one in every]
+    names = [name(area) for area in every]
     if len(set(names)) < len(names):
-        parents = db.session.scalars(*_with_ids(list({one.parent_id for one in every})))
-        above: dict[int | None, str] = {one.id: name(one) for one in parents}
-        names = told_apart(names, [above.get(one.parent_id, one.code) for one in every])
-    return dict(zip((one.code for one in every), told_apart(names, [one.code for one in every]), strict=True))
+        parents = db.session.scalars(*_with_ids(list({area.parent_id for area in every})))
+        parent_names: dict[int | None, str] = {parent.id: name(parent) for parent in parents}
+        names = told_apart(names, [parent_names.get(area.parent_id, area.code) for area in every])
+    return dict(
+        zip((area.code for area in every), told_apart(names, [area.code for area in every]), strict=True)
+    )
 
 
 def ids_below(path: str) -> Select[int]:
@@ -168,8 +172,12 @@ def ids_within(paths: Iterable[Any]) -> Select[int]:
 
 def subjects_below(kind: str, paths: Iterable[Any]) -> Select[int]:
     """Return a subquery of the ids of the subjects of `kind` in or below any of `paths`."""
-    its = get_alias(SubjectRow, "at or below")
-    return select(its.id).where(its.place_id.in_(ids_within(paths)), its.kind == kind).correlate(None)
+    subject = get_alias(SubjectRow, "at or below")
+    return (
+        select(subject.id)
+        .where(subject.place_id.in_(ids_within(paths)), subject.kind == kind)
+        .correlate(None)
+    )
 
 
 def below(paths: Sequence[str], *, grids: bool = True) -> Sequence[Place]:
@@ -232,14 +240,14 @@ def _edition(database: str, version: int) -> Calendar:
     years = db.session.scalars(select(CalendarYear).where(CalendarYear.version_id == version)).all()
     days = db.session.scalars(select(CalendarDay).where(CalendarDay.version_id == version)).all()
     earlier = select(func.max(CalendarVersion.id)).where(CalendarVersion.id < version)
-    before = db.session.scalar(earlier) if version > 1 else None
+    previous_version = db.session.scalar(earlier) if version > 1 else None
     return Calendar(
-        days={d.on: d.working for d in days},
-        years=frozenset(y.year for y in years),
-        provisional=frozenset(y.year for y in years if y.provisional),
+        days={day.on: day.working for day in days},
+        years=frozenset(year.year for year in years),
+        provisional=frozenset(year.year for year in years if year.provisional),
         zone=ZoneInfo(edition.zone),
         version=str(version),
-        replaced=(edition.made_at, _edition(database, before)) if before else None,
+        replaced=(edition.made_at, _edition(database, previous_version)) if previous_version else None,
     )
 
 

@@ -38,23 +38,23 @@ def map_page(place: str) -> Any:
 @allow("places.map")
 def map_picture(place: str) -> Response:
     """Serve the current map as an SVG, with an ETag and varying by the language cookie."""
-    shown = require_found(map_queries.in_force(queries.community(place).id), map_queries.NO_MAP)
-    answer = make_response(render_template("community/map.svg", map=shown))
-    answer.mimetype = "image/svg+xml"
-    answer.vary.add("Cookie")
-    answer.add_etag()
-    answer.make_conditional(request)
-    return answer
+    edition = require_found(map_queries.in_force(queries.community(place).id), map_queries.NO_MAP)
+    response = make_response(render_template("community/map.svg", map=edition))
+    response.mimetype = "image/svg+xml"
+    response.vary.add("Cookie")
+    response.add_etag()
+    response.make_conditional(request)
+    return response
 
 
 @bp.get("/c/<place>/map.geojson")
 @allow("places.map")
 def map_file(place: str) -> Response:
     """Download the current map as GeoJSON."""
-    written = require_found(map_queries.written(queries.community(place).id), map_queries.NO_MAP)
-    answer = Response(written, mimetype="application/geo+json")
-    save_as(answer, f"{place}.geojson")
-    return answer
+    geojson = require_found(map_queries.written(queries.community(place).id), map_queries.NO_MAP)
+    response = Response(geojson, mimetype="application/geo+json")
+    save_as(response, f"{place}.geojson")
+    return response
 
 
 @bp.get("/c/<place>/map/upload")
@@ -69,10 +69,10 @@ def import_map(place: str) -> Any:
 def sample_map(place: str) -> Response:
     """Download a GeoJSON template with a square for each of the community's grids."""
     community = _kept_by_me(place)
-    written = map_sample.written(grid.code for grid in queries.grids(community.id))
-    answer = Response(written, mimetype="application/geo+json")
-    save_as(answer, "map.geojson")
-    return answer
+    geojson = map_sample.written(grid.code for grid in queries.grids(community.id))
+    response = Response(geojson, mimetype="application/geo+json")
+    save_as(response, "map.geojson")
+    return response
 
 
 @bp.post("/c/<place>/map/look")
@@ -84,16 +84,16 @@ def look_at_map(place: str) -> Any:
         return _upload_page(community, form), 422
     data = form.file.data.stream.read(map_rules.LARGEST + 1)
     try:
-        checked = map_rules.read(data, {grid.code for grid in queries.grids(community.id)})
+        parsed_map = map_rules.read(data, {grid.code for grid in queries.grids(community.id)})
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         return _upload_page(community, form), refused.refusal.status
     system = map_rules.find_system(data)
-    return _render_preview(community, checked, None if system else ChooseSystem(None), system)
+    return _render_preview(community, parsed_map, None if system else ChooseSystem(None), system)
 
 
 def _render_preview(
-    community: Place, checked: map_rules.Map, question: ChooseSystem | None, system: str | None = None
+    community: Place, parsed_map: map_rules.Map, question: ChooseSystem | None, system: str | None = None
 ) -> str:
     """Render a map beside the current one, with its file's coordinate `system` or the `question` about it."""
     return render_template(
@@ -102,16 +102,16 @@ def _render_preview(
         system=SYSTEMS.get(system or ""),
         place=community,
         old=map_queries.in_force(community.id),
-        new=map_queries.looked_at(community, checked),
-        written=checked.written(),
+        new=map_queries.looked_at(community, parsed_map),
+        written=parsed_map.written(),
     )
 
 
-def _read(community: Place, form: ImportMap, written: str, system: str = "wgs84") -> map_rules.Map:
-    """Parse the previewed GeoJSON `written` if given, else the form's file."""
-    data = written.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)
+def _read(community: Place, form: ImportMap, geojson: str, system: str = "wgs84") -> map_rules.Map:
+    """Parse the previewed GeoJSON `geojson` if given, else the form's file."""
+    data = geojson.encode() or form.file.data.stream.read(map_rules.LARGEST + 1)
     return map_rules.read(
-        data, {grid.code for grid in queries.grids(community.id)}, kept=bool(written), system=system
+        data, {grid.code for grid in queries.grids(community.id)}, kept=bool(geojson), system=system
     )
 
 
@@ -120,23 +120,23 @@ def _read(community: Place, form: ImportMap, written: str, system: str = "wgs84"
 def import_map_post(place: str) -> Any:
     """Validate an uploaded or previewed map and save it as the new version."""
     community, form = _kept_by_me(place), ImportMap()
-    written = request.form.get("written", "")
+    geojson = request.form.get("written", "")
     # Clients that skip the preview are not asked: GeoJSON is in WGS-84 unless they say otherwise.
-    question, asked = ChooseSystem(), "ask_system" in request.form or "system" in request.form
-    if asked and (written or form.validate()) and not question.validate():
-        return _render_preview(community, _read(community, form, written), question), 422
+    question, asks_system = ChooseSystem(), "ask_system" in request.form or "system" in request.form
+    if asks_system and (geojson or form.validate()) and not question.validate():
+        return _render_preview(community, _read(community, form, geojson), question), 422
 
-    def page(refused: Refused | None) -> Any:
+    def render_page(refused: Refused | None) -> Any:
         """Render the map upload page, with any refusal as the file field's error."""
         form.file.errors = format_refusal_lines(refused) or form.file.errors
         return _upload_page(community, form)
 
     return handle_form(
-        None if written else form,
-        lambda at, checked: map_actions.import_map(get_actor(), community, checked, at),
-        page,
+        None if geojson else form,
+        lambda at, parsed_map: map_actions.import_map(get_actor(), community, parsed_map, at),
+        render_page,
         lambda row: url_for("places.map_page", place=community.code, done=row.edition),
-        ahead=lambda: _read(community, form, written, question.system.data or "wgs84"),
+        ahead=lambda: _read(community, form, geojson, question.system.data or "wgs84"),
     )
 
 

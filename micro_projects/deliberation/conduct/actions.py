@@ -34,8 +34,8 @@ def keep_pace(speaker: int, pack: Pack, now: datetime) -> None:
     Checks no permission, so it suits posts from people who are not on the roll.
     """
     newest = queries.newest_of(speaker, pack.said_per_hour)
-    again = rules.possible_again(newest, pack.said_per_hour, now)
-    require(again is None, rules.TOO_MANY, most=pack.said_per_hour, opens=again)
+    allowed_at = rules.possible_again(newest, pack.said_per_hour, now)
+    require(allowed_at is None, rules.TOO_MANY, most=pack.said_per_hour, opens=allowed_at)
 
 
 def register_contribution(kind: str, said_id: int, author_id: int, place_id: int, now: datetime) -> str:

@@ -11,7 +11,7 @@ from wtforms.validators import Optional
 from micro_projects.deliberation.conduct import rules
 from micro_projects.web.forms import Form, at_most, require_choice, required
 
-_GROUNDS = [SelectChoice(code, _l(word)) for code, word in rules.GROUNDS.items()]
+_GROUNDS = [SelectChoice(code, _l(label)) for code, label in rules.GROUNDS.items()]
 
 
 class ReportForm(Form):

@@ -47,13 +47,13 @@ def to_author(review: WordsReview, now: datetime) -> None:
     """
     to([review.author_id], HIDDEN, review, now)
     if entry := passing_on.unreached([review.author_id], review.place_id).get(review.author_id):
-        counter = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
-        told = build_message(TELL_HIDDEN, until=review.due_at)
-        confided = conduct_hooks.find_confidants.is_implemented(review.kind)
-        if confided and (alone := conduct_hooks.find_confidants(review.kind, review.said_id)):
-            inbox.send_notification(alone, told, counter, now, at_once=True)
+        counter_url = f"/c/{places.by_id(review.place_id).code}/counter/{entry}"
+        message = build_message(TELL_HIDDEN, until=review.due_at)
+        has_confidants = conduct_hooks.find_confidants.is_implemented(review.kind)
+        if has_confidants and (confidants := conduct_hooks.find_confidants(review.kind, review.said_id)):
+            inbox.send_notification(confidants, message, counter_url, now, at_once=True)
         else:
-            passing_on.ask_workers(review.path, [(told, counter)], now)
+            passing_on.ask_workers(review.path, [(message, counter_url)], now)
 
 
 def to_office(review: WordsReview, deciders: Deciders, msgid: str, now: datetime) -> None:

@@ -66,35 +66,35 @@ class Line(NamedTuple):
 
 def months(place_id: int) -> dict[str, Month]:
     """Return a community's moderation counts keyed by month (``2026-03``), newest first. Runs three queries."""
-    found: dict[str, Month] = {}
+    by_month: dict[str, Month] = {}
 
-    def of(at: datetime) -> Month:
+    def get_month(at: datetime) -> Month:
         """Return the moderation counters for the month containing `at`, creating them if needed."""
-        return found.setdefault(month_of(at), Month())
+        return by_month.setdefault(month_of(at), Month())
 
-    said = select(Contribution.month, func.count()).where(Contribution.place_id == place_id)
-    for name, n in db.session.execute(said.group_by(Contribution.month)):
-        found.setdefault(name, Month()).said += n
+    post_counts = select(Contribution.month, func.count()).where(Contribution.place_id == place_id)
+    for name, count in db.session.execute(post_counts.group_by(Contribution.month)):
+        by_month.setdefault(name, Month()).said += count
     reported = select(Report.at).join(WordsReview).where(WordsReview.place_id == place_id)
     for at in db.session.scalars(reported):
-        of(at).reported += 1
+        get_month(at).reported += 1
     decided = select(WordsDecision.at, WordsDecision.outcome, WordsDecision.ground).join(WordsReview)
     for at, outcome, ground in db.session.execute(decided.where(WordsReview.place_id == place_id)):
-        month = of(at)
+        month = get_month(at)
         month.kept += outcome == "keep"
         month.restored += outcome == "restore"
         if outcome == "hide":
             month.hidden += 1
             month.by_ground[ground] += 1
-    return dict(sorted(found.items(), reverse=True))
+    return dict(sorted(by_month.items(), reverse=True))
 
 
 def total(by_month: dict[str, Month]) -> Month:
     """Return the sum of all months' moderation counts."""
-    whole = Month()
+    totals = Month()
     for month in by_month.values():
-        whole.add(month)
-    return whole
+        totals.add(month)
+    return totals
 
 
 def waiting(place_id: int, now: datetime) -> list[Waiting]:
@@ -121,12 +121,16 @@ def listed(place_id: int, before: int, limit: int) -> Sequence[Line]:
 
     `before` is the pagination cursor: a review id, or 0 for the first page.
     """
-    second = get_alias(WordsDecision, "second")
-    looks = select(func.count()).where(HiddenReading.review_id == WordsReview.id)
+    appeal_decision = get_alias(WordsDecision, "second")
+    view_count = select(func.count()).where(HiddenReading.review_id == WordsReview.id)
     query = (
-        select(WordsReview, WordsDecision, second, looks.correlate(WordsReview).scalar_subquery())
+        select(
+            WordsReview, WordsDecision, appeal_decision, view_count.correlate(WordsReview).scalar_subquery()
+        )
         .join(WordsDecision, and_(WordsDecision.review_id == WordsReview.id, WordsDecision.outcome == "hide"))
-        .outerjoin(second, and_(second.review_id == WordsReview.id, second.on_appeal))
+        .outerjoin(
+            appeal_decision, and_(appeal_decision.review_id == WordsReview.id, appeal_decision.on_appeal)
+        )
         .where(WordsReview.place_id == place_id)
         .order_by(WordsReview.id.desc())
         .limit(limit)
@@ -139,7 +143,7 @@ def listed(place_id: int, before: int, limit: int) -> Sequence[Line]:
 def as_json(by_month: dict[str, Month], pending: Sequence[Waiting]) -> dict[str, object]:
     """Return the monthly, total and pending moderation counts as a JSON-ready dict."""
 
-    def counts(month: Month) -> dict[str, object]:
+    def serialize_counts(month: Month) -> dict[str, object]:
         """Return one month's moderation counts as a JSON-ready dict."""
         return {
             "said": month.said,
@@ -151,7 +155,7 @@ def as_json(by_month: dict[str, Month], pending: Sequence[Waiting]) -> dict[str,
         }
 
     return {
-        "total": counts(total(by_month)),
-        "months": [{"month": name, **counts(month)} for name, month in by_month.items()],
-        "waiting": [one._asdict() for one in pending],
+        "total": serialize_counts(total(by_month)),
+        "months": [{"month": name, **serialize_counts(month)} for name, month in by_month.items()],
+        "waiting": [role_counts._asdict() for role_counts in pending],
     }

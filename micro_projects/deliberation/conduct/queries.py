@@ -25,7 +25,7 @@ def hidden(kind: str, ids: Sequence[int]) -> dict[int, Hidden]:
 
     `kind` is the type of post, such as ``comment``.
     """
-    return {key[1]: why for key, why in hidden_of({kind: ids}).items()}
+    return {key[1]: details for key, details in hidden_of({kind: ids}).items()}
 
 
 def hidden_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Hidden]:
@@ -41,9 +41,9 @@ def hidden_of(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], Hidd
     return {(row[0].kind, row[0].said_id): _why(row[0], row[1]) for row in db.session.execute(query)}
 
 
-def _any_of(table: type[WordsReview] | type[Contribution], wanted: Mapping[str, Sequence[int]]):  # type: ignore[no-untyped-def]
-    """Return the SQL condition matching the contributions in `wanted`, which maps each kind to its ids."""
-    return or_(*(and_(table.kind == kind, table.said_id.in_(ids)) for kind, ids in wanted.items()))
+def _any_of(table: type[WordsReview] | type[Contribution], ids_by_kind: Mapping[str, Sequence[int]]):  # type: ignore[no-untyped-def]
+    """Return the SQL condition matching the contributions in `ids_by_kind`, which maps each kind to its ids."""
+    return or_(*(and_(table.kind == kind, table.said_id.in_(ids)) for kind, ids in ids_by_kind.items()))
 
 
 def _why(review: WordsReview, decision: WordsDecision) -> Hidden:
@@ -63,14 +63,14 @@ class ModerationStatus(NamedTuple):
 
 def load_moderation_status(wanted: Mapping[str, Sequence[int]]) -> dict[tuple[str, int], ModerationStatus]:
     """Return contributions' moderation status keyed by (kind, id), in one query. `wanted` maps each kind to ids."""
-    stand: dict[tuple[str, int], ModerationStatus] = {}
-    asked = _standing_of_one(*next(iter(wanted.items()))) if len(wanted) == 1 else None
-    rows = db.session.execute(*asked) if asked else db.session.execute(_standing(wanted))
+    statuses: dict[tuple[str, int], ModerationStatus] = {}
+    statement = _standing_of_one(*next(iter(wanted.items()))) if len(wanted) == 1 else None
+    rows = db.session.execute(*statement) if statement else db.session.execute(_standing(wanted))
     for row in rows:
         review: WordsReview | None = row[1]
-        why = _why(review, row[2]) if review is not None else None
-        stand[row[0].kind, row[0].said_id] = ModerationStatus(row[0].token, why)
-    return stand
+        details = _why(review, row[2]) if review is not None else None
+        statuses[row[0].kind, row[0].said_id] = ModerationStatus(row[0].token, details)
+    return statuses
 
 
 @built_once
@@ -79,7 +79,7 @@ def _standing_of_one(kind: str, ids: Sequence[int]) -> Executable:
     return _standing({kind: ids})
 
 
-def _standing(wanted: Mapping[str, Sequence[int]]) -> Executable:
+def _standing(ids_by_kind: Mapping[str, Sequence[int]]) -> Executable:
     """Build the query for the given contributions, each with the review and decision hiding it, if any."""
     return (
         select(Contribution, WordsReview, WordsDecision)
@@ -92,7 +92,7 @@ def _standing(wanted: Mapping[str, Sequence[int]]) -> Executable:
         .outerjoin(
             WordsDecision, (WordsDecision.review_id == WordsReview.id) & WordsDecision.on_appeal.is_(False)
         )
-        .where(_any_of(Contribution, wanted))
+        .where(_any_of(Contribution, ids_by_kind))
     )
 
 

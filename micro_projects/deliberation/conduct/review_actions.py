@@ -40,27 +40,27 @@ def report(by: Actor, words: Contribution, ground: str, text: str, now: datetime
     Raises `Refused` for one's own contribution, a repeated or rate-limited report, or text that is already hidden
     or has been reviewed in this edition.
     """
-    said = queries.said(words.kind, words.said_id)
-    permit(by, "conduct.report", said.place_id, said.path)
+    content = queries.said(words.kind, words.said_id)
+    permit(by, "conduct.report", content.place_id, content.path)
     require(ground in rules.GROUNDS, rules.NO_GROUND)
     text = _fit(text)
-    require(by.id != said.author_id, rules.OWN_WORDS)
-    most = cycles.pack_of(said.place_id).said_per_hour
-    again = rules.possible_again(queries.newest_reports(by.id, most), most, now)
-    require(again is None, rules.TOO_MANY_REPORTS, most=most, opens=again)
+    require(by.id != content.author_id, rules.OWN_WORDS)
+    limit = cycles.pack_of(content.place_id).said_per_hour
+    allowed_at = rules.possible_again(queries.newest_reports(by.id, limit), limit, now)
+    require(allowed_at is None, rules.TOO_MANY_REPORTS, most=limit, opens=allowed_at)
     review = queries.of_words(words.kind, words.said_id)
     if review is not None:
-        anew = review.state != "open" and review.edition < said.edition
-        require(queries.my_report(review.id, by.id) is None or anew, rules.REPORTED)
+        was_edited = review.state != "open" and review.edition < content.edition
+        require(queries.my_report(review.id, by.id) is None or was_edited, rules.REPORTED)
         require(review.state not in rules.HIDING, rules.ALREADY_HIDDEN)
-        require(review.state == "open" or review.edition < said.edition, rules.DECIDED)
+        require(review.state == "open" or review.edition < content.edition, rules.DECIDED)
     if review is None or review.state != "open":
-        review = _open(words, said, by, now)
+        review = _open(words, content, by, now)
     row = Report(review_id=review.id, reporter_id=by.id, ground=ground, text=text, at=now)
     db.session.add(row)
     db.session.flush()
     journal.write_audit_entry(by, "conduct.report", _ref(review), now, ground=ground)
-    _hand_on(review, said, now)
+    _hand_on(review, content, now)
     return row
 
 
@@ -71,43 +71,45 @@ def words_changed(kind: str, said_id: int, now: datetime) -> None:
         _hand_on(review, queries.said(kind, said_id), now)
 
 
-def _hand_on(review: WordsReview, said: rules.ContributionText, now: datetime) -> None:
+def _hand_on(review: WordsReview, content: rules.ContributionText, now: datetime) -> None:
     """Escalate a moderation review to the next role if every holder of the current one is recused."""
-    free = _deciders(review, said, now)
-    if review.office != rules.CHAIN[-1] and not free.holders[review.office] - free.apart:
-        _to_next(review, free, notifications.REPORTED, now)
+    deciders = _deciders(review, content, now)
+    if review.office != rules.CHAIN[-1] and not deciders.holders[review.office] - deciders.apart:
+        _to_next(review, deciders, notifications.REPORTED, now)
 
 
-def _to_next(review: WordsReview, free: queries.Deciders, letter: str, now: datetime) -> None:
+def _to_next(review: WordsReview, deciders: queries.Deciders, msgid: str, now: datetime) -> None:
     """Assign a moderation review to the next eligible role, restart its deadline and send that role the
-    notification `letter`.
+    notification `msgid`.
     """
-    review.office = free.office(review.office)
+    review.office = deciders.office(review.office)
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
     db.session.flush()
-    notifications.to_office(review, free, letter, now)
+    notifications.to_office(review, deciders, msgid, now)
 
 
-def _open(words: Contribution, said: rules.ContributionText, by: Actor, now: datetime) -> WordsReview:
+def _open(
+    contribution: Contribution, content: rules.ContributionText, by: Actor, now: datetime
+) -> WordsReview:
     """Create and return a moderation review of a contribution, and notify the role that must decide it."""
-    free = queries.deciders(said.path, said, (by.id,), now)
+    deciders = queries.deciders(content.path, content, (by.id,), now)
     review = WordsReview(
         token=secrets.token_hex(8),  # letters and digits only: it appears in public log entries
-        kind=words.kind,
-        said_id=words.said_id,
-        edition=said.edition,
-        author_id=said.author_id,
-        place_id=said.place_id,
-        path=said.path,
+        kind=contribution.kind,
+        said_id=contribution.said_id,
+        edition=content.edition,
+        author_id=content.author_id,
+        place_id=content.place_id,
+        path=content.path,
         opened_at=now,
-        office=free.office(),
-        due_at=due_after(now, cycles.pack_of(said.place_id).report_days),
+        office=deciders.office(),
+        due_at=due_after(now, cycles.pack_of(content.place_id).report_days),
         state=MACHINE.start,
         state_since=now,
     )
     db.session.add(review)
     db.session.flush()
-    notifications.to_office(review, free, notifications.REPORTED, now)
+    notifications.to_office(review, deciders, notifications.REPORTED, now)
     return review
 
 
@@ -138,9 +140,9 @@ def decide(by: Actor, review: WordsReview, hide: bool, ground: str, reason: str,
 
 def _tell_of_quotations(review: WordsReview, ground: str, now: datetime) -> None:
     """Notify officers if the hidden text is still quoted in the public log, so that they can request redaction."""
-    said = queries.said(review.kind, review.said_id)
-    if queries.still_disclosed(review, ground, said.text):
-        holders = _deciders(review, said, now).holders
+    content = queries.said(review.kind, review.said_id)
+    if queries.still_disclosed(review, ground, content.text):
+        holders = _deciders(review, content, now).holders
         notifications.to(holders["officer"] or holders["district"], notifications.QUOTED, review, now)
 
 
@@ -158,13 +160,13 @@ def appeal(by: Actor, review: WordsReview, text: str, now: datetime) -> None:
     require(now < review.due_at, rules.APPEAL_OVER)
     db.session.add(WordsAppeal(review_id=review.id, by_id=by.id, text=_fit(text), at=now))
     db.session.flush()
-    said = queries.said(review.kind, review.said_id)
-    free = _deciders(review, said, now)
+    content = queries.said(review.kind, review.said_id)
+    deciders = _deciders(review, content, now)
     journal.apply_transition(review, MACHINE, "appeal", by=by, at=now)
-    review.office = free.office(queries.decisions(review.id)[False].office)
+    review.office = deciders.office(queries.decisions(review.id)[False].office)
     review.due_at = due_after(now, cycles.pack_of(review.place_id).report_days)
     db.session.flush()
-    notifications.to_office(review, free, notifications.APPEALED, now)
+    notifications.to_office(review, deciders, notifications.APPEALED, now)
     notifications.to([review.author_id], notifications.APPEAL_RECEIVED, review, now)
 
 
@@ -207,11 +209,11 @@ def close(by: Actor, review: WordsReview, now: datetime) -> None:
     require(review.state == "hidden", WRONG_STATE)
     since = review.state_since
     until = due_after(since, cycles.pack_of(review.place_id).appeal_days)
-    if later := making_up.later_appeal(since, until, now):
-        review.due_at = later
-        journal.write_audit_entry(by, "conduct.extend", _ref(review), now, until=later.isoformat())
-        why = notifications.LONGER if later > until else notifications.LONGER_BY_HOLIDAYS
-        notifications.to([review.author_id], why, review, now)
+    if extended_until := making_up.later_appeal(since, until, now):
+        review.due_at = extended_until
+        journal.write_audit_entry(by, "conduct.extend", _ref(review), now, until=extended_until.isoformat())
+        msgid = notifications.LONGER if extended_until > until else notifications.LONGER_BY_HOLIDAYS
+        notifications.to([review.author_id], msgid, review, now)
         return
     journal.apply_transition(review, MACHINE, "close", by=by, at=now)
 
@@ -225,8 +227,8 @@ def note_overdue(by: Actor, review: WordsReview, now: datetime) -> None:
         by, "conduct.overdue", _ref(review), now, office=office, until=until.isoformat()
     )
     if office != rules.CHAIN[-1]:
-        free = _deciders(review, queries.said(review.kind, review.said_id), now)
-        _to_next(review, free, notifications.OVERDUE, now)
+        deciders = _deciders(review, queries.said(review.kind, review.said_id), now)
+        _to_next(review, deciders, notifications.OVERDUE, now)
     disclosing.overdue(review, office, until, now)
 
 
@@ -243,19 +245,19 @@ def _office_of(by: Actor, review: WordsReview, now: datetime) -> str:
     return review.office
 
 
-def _deciders(review: WordsReview, said: rules.ContributionText, now: datetime) -> queries.Deciders:
+def _deciders(review: WordsReview, content: rules.ContributionText, now: datetime) -> queries.Deciders:
     """Return who may decide the review, excluding its reporters and anyone who has already decided it."""
-    before = [row.by_id for row in queries.decisions(review.id).values()]
-    said = queries.in_all(review, said)
-    return queries.deciders(review.path, said, (*queries.reporters(review.id), *before), now)
+    earlier_deciders = [row.by_id for row in queries.decisions(review.id).values()]
+    content = queries.in_all(review, content)
+    return queries.deciders(review.path, content, (*queries.reporters(review.id), *earlier_deciders), now)
 
 
 def may_read(by: Actor, review: WordsReview, now: datetime) -> bool:
     """Return whether `by` may view the hidden text: a past or current decider, or an auditor during an audit."""
     if by.holds(frozenset({"auditor"}), review.path):
         return bool(conduct_hooks.check_audit_covers_place(by, review.path, now))
-    decided = {row.by_id for row in queries.decisions(review.id).values()}
-    return by.id in decided or (review.state == "appealed" and may_decide(by, review, now))
+    decider_ids = {row.by_id for row in queries.decisions(review.id).values()}
+    return by.id in decider_ids or (review.state == "appealed" and may_decide(by, review, now))
 
 
 def _write(

@@ -36,8 +36,8 @@ def words(token: str) -> tuple[Contribution, ContributionText]:
 
 def said(kind: str, said_id: int) -> ContributionText:
     """Fetch a contribution's text, author and location from its owning package. Raises `Refused` (404) if missing."""
-    told: dict[int, ContributionText] = conduct_hooks.get_contributions(kind, [said_id])
-    return require_found(told.get(said_id), NO_WORDS)
+    texts: dict[int, ContributionText] = conduct_hooks.get_contributions(kind, [said_id])
+    return require_found(texts.get(said_id), NO_WORDS)
 
 
 def photo(kind: str, said_id: int) -> File | None:
@@ -60,15 +60,15 @@ def earlier(review: WordsReview, now_said: ContributionText) -> list[str]:
         *conduct_hooks.list_contribution_versions(review.kind, review.said_id, review.edition),
         *_on_card(review),
     ]
-    return [one for one in dict.fromkeys(texts) if clean_line(one) not in clean_line(now_said.text)]
+    return [text for text in dict.fromkeys(texts) if clean_line(text) not in clean_line(now_said.text)]
 
 
 def _on_card(review: WordsReview) -> list[str]:
     """Return the passages of the reviewed post that are quoted on the voters' argument card; empty if its kind is
     never quoted.
     """
-    known = conduct_hooks.list_card_quotations.is_implemented(review.kind)
-    return list(conduct_hooks.list_card_quotations(review.kind, review.said_id)) if known else []
+    is_quotable = conduct_hooks.list_card_quotations.is_implemented(review.kind)
+    return list(conduct_hooks.list_card_quotations(review.kind, review.said_id)) if is_quotable else []
 
 
 def in_all(review: WordsReview, now_said: ContributionText) -> ContributionText:
@@ -150,14 +150,17 @@ def deciders(path: str, said: ContributionText, also: Sequence[int], now: dateti
     """
     holders = people.holders(path, now, rules.CHAIN)
     by_office = {
-        office: frozenset(h.person_id for h in holders if h.role == office) for office in rules.CHAIN
+        office: frozenset(holder.person_id for holder in holders if holder.role == office)
+        for office in rules.CHAIN
     }
-    apart = {said.author_id, *also}
-    for office, people_of in by_office.items():
-        named = rules.concerned(said.text, {h.name for h in holders if h.role == office})
-        if named or said.author_id in people_of or rules.about_office(said.text, office):
-            apart |= people_of
-    return Deciders(by_office, frozenset(apart))
+    recused = {said.author_id, *also}
+    for office, holder_ids in by_office.items():
+        is_mentioned = rules.concerned(
+            said.text, {holder.name for holder in holders if holder.role == office}
+        )
+        if is_mentioned or said.author_id in holder_ids or rules.about_office(said.text, office):
+            recused |= holder_ids
+    return Deciders(by_office, frozenset(recused))
 
 
 def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_queries.Quoted]:
@@ -170,8 +173,8 @@ def still_disclosed(review: WordsReview, ground: str, words: str) -> list[log_qu
     copies = [words, *_on_card(review)]
     if conduct_hooks.list_contribution_versions.is_implemented(review.kind):
         copies += conduct_hooks.list_contribution_versions(review.kind, review.said_id, 1)
-    places = (log_queries.quoting(review.place_id, rules.QUOTED_IN, one) for one in dict.fromkeys(copies))
-    return [one for quoted in places for one in quoted]
+    places = (log_queries.quoting(review.place_id, rules.QUOTED_IN, text) for text in dict.fromkeys(copies))
+    return [quotation for quoted in places for quotation in quoted]
 
 
 def waiting_below(actor: Actor) -> list[WordsReview]:
@@ -179,21 +182,21 @@ def waiting_below(actor: Actor) -> list[WordsReview]:
 
     Excludes those where the actor is the author, a reporter or an earlier decider.
     """
-    holdings = [h for h in actor.holdings if h.role in rules.CHAIN]
+    holdings = [holding for holding in actor.holdings if holding.role in rules.CHAIN]
     if not holdings:
         return []
     below = or_(
         *(
-            (WordsReview.office == h.role) & WordsReview.path.startswith(h.path, autoescape=True)
-            for h in holdings
+            (WordsReview.office == holding.role) & WordsReview.path.startswith(holding.path, autoescape=True)
+            for holding in holdings
         )
     )
-    own = or_(
+    is_involved = or_(
         WordsReview.author_id == actor.person_id,
         exists().where(Report.review_id == WordsReview.id, Report.reporter_id == actor.person_id),
         exists().where(WordsDecision.review_id == WordsReview.id, WordsDecision.by_id == actor.person_id),
     )
-    query = select(WordsReview).where(WordsReview.state.in_(("open", "appealed")), below, ~own)
+    query = select(WordsReview).where(WordsReview.state.in_(("open", "appealed")), below, ~is_involved)
     return list(db.session.scalars(query.order_by(WordsReview.due_at, WordsReview.id).limit(MOST)))
 
 

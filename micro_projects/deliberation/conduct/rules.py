@@ -163,5 +163,5 @@ def falls_to(holders: Mapping[str, Collection[int]], apart: Collection[int], aft
     Falls back to the last role, so the review is shown publicly as waiting for the district.
     """
     chain = CHAIN[CHAIN.index(after) + 1 :] if after else CHAIN
-    free = [office for office in chain if set(holders.get(office, ())) - set(apart)]
-    return free[0] if free else CHAIN[-1]
+    eligible = [office for office in chain if set(holders.get(office, ())) - set(apart)]
+    return eligible[0] if eligible else CHAIN[-1]

@@ -53,14 +53,14 @@ def report_post(token: str) -> Any:
     """Submit a report of a contribution."""
     form = ReportForm()
 
-    def do(at: datetime) -> None:
+    def submit_report(at: datetime) -> None:
         """Submit the signed-in user's report of the contribution."""
-        words = queries.words(token)[0]
-        actions.report(get_actor(), words, form.ground.data or "", form.text.data or "", at)
+        contribution = queries.words(token)[0]
+        actions.report(get_actor(), contribution, form.ground.data or "", form.text.data or "", at)
 
     return handle_form(
         form,
-        do,
+        submit_report,
         lambda refused: _report_page(token, form, format_refusal_lines(refused)),
         url_for("conduct.report", token=token),
         within=begin_write,
@@ -69,22 +69,22 @@ def report_post(token: str) -> Any:
 
 def _report_page(token: str, form: ReportForm, extra: Any = ()) -> str:
     """Render the form for reporting a contribution, with the user's earlier report if there is one."""
-    words, said = queries.words(token)
-    review = queries.of_words(words.kind, words.said_id)
-    mine = queries.my_report(review.id, get_actor().id) if review is not None else None
+    contribution, content = queries.words(token)
+    review = queries.of_words(contribution.kind, contribution.said_id)
+    own_report = queries.my_report(review.id, get_actor().id) if review is not None else None
     hidden = review is not None and review.state in rules.HIDING
     return render_template(
         "deliberation/report.html",
-        said=said,
-        own=said.author_id == get_actor().id,
+        said=content,
+        own=content.author_id == get_actor().id,
         review=review,
-        mine=mine
-        if review is not None and (review.state == "open" or review.edition == said.edition)
+        mine=own_report
+        if review is not None and (review.state == "open" or review.edition == content.edition)
         else None,
         hidden=hidden,
-        decided=review is not None and review.state != "open" and review.edition == said.edition,
+        decided=review is not None and review.state != "open" and review.edition == content.edition,
         form=form,
-        what=rules.KINDS[words.kind],
+        what=rules.KINDS[contribution.kind],
         extra=list(extra),
     )
 
@@ -104,21 +104,28 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
     actor, at = get_actor_or_none(), now()
     decisions = queries.decisions(review.id)
     was_hidden = False in decisions and decisions[False].outcome == "hide"
-    works = actor is not None and actor.holds(frozenset(rules.CHAIN), review.path)
-    mine = queries.my_report(review.id, actor.person_id) if actor and not works else None
-    author = actor is not None and actor.person_id == review.author_id
-    require(was_hidden or works or mine is not None or (author and review.state != "open"), rules.NO_REVIEW)
-    deciding = works and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
-    handles = deciding or (works and _decided(actor, decisions))
-    said = queries.said(review.kind, review.said_id)
-    record_version(said.edition)
-    reads = review.state in rules.HIDING and may(actor, "conduct.read_hidden", review.place_id, review.path)
-    withholds = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
+    is_staff = actor is not None and actor.holds(frozenset(rules.CHAIN), review.path)
+    own_report = queries.my_report(review.id, actor.person_id) if actor and not is_staff else None
+    is_author = actor is not None and actor.person_id == review.author_id
+    require(
+        was_hidden or is_staff or own_report is not None or (is_author and review.state != "open"),
+        rules.NO_REVIEW,
+    )
+    deciding = (
+        is_staff and review.state in ("open", "appealed") and actions.may_decide(_sure(actor), review, at)
+    )
+    handles = deciding or (is_staff and _decided(actor, decisions))
+    content = queries.said(review.kind, review.said_id)
+    record_version(content.edition)
+    may_read_hidden = review.state in rules.HIDING and may(
+        actor, "conduct.read_hidden", review.place_id, review.path
+    )
+    may_redact = was_hidden and may(actor, "redaction.request", review.place_id, review.path)
     # A kept contribution can be edited and then hidden by a later review.
-    hiding = review.state in rules.HIDING or (works and bool(hidden_of({review.kind: [review.said_id]})))
-    sees = words is not None or (author if hiding else works)
-    photo = queries.photo(review.kind, review.said_id) if sees else None
-    appeals = author and review.state == "hidden"
+    hiding = review.state in rules.HIDING or (is_staff and bool(hidden_of({review.kind: [review.said_id]})))
+    sees_content = words is not None or (is_author if hiding else is_staff)
+    photo = queries.photo(review.kind, review.said_id) if sees_content else None
+    can_appeal = is_author and review.state == "hidden"
     days_owed = (
         review.state == "hidden"
         and at >= review.due_at
@@ -129,21 +136,21 @@ def _review_page(review: WordsReview, extra: Any = (), words: str | None = None,
         photo=photo,
         within_page=files.within_page(photo) if photo and words is not None and not photo.is_withheld else "",
         review=review,
-        said=said,
-        earlier=queries.earlier(review, said) if author or works else [],
-        quoted=queries.still_disclosed(review, decisions[False].ground, said.text) if withholds else [],
+        said=content,
+        earlier=queries.earlier(review, content) if is_author or is_staff else [],
+        quoted=queries.still_disclosed(review, decisions[False].ground, content.text) if may_redact else [],
         first=decisions.get(False),
         second=decisions.get(True),
         appeal=queries.appeal(review.id),
         # Only those handling the review see the reports, which could identify a reporter.
         reports=queries.reports(review.id) if handles else [],
         handles=handles,
-        works=works,
+        works=is_staff,
         deciding=deciding,
-        author=author,
-        may_appeal=appeals and (at < review.due_at or days_owed),
+        author=is_author,
+        may_appeal=can_appeal and (at < review.due_at or days_owed),
         days_owed=days_owed,
-        may_read=reads and actions.may_read(_sure(actor), review, at),
+        may_read=may_read_hidden and actions.may_read(_sure(actor), review, at),
         hiding=hiding,
         words=words,
         late=review.due_at <= at,
@@ -172,15 +179,15 @@ def _sure(actor: Actor | None) -> Actor:
 
 
 def _step(
-    token: str, name: str, form: Any, do: Callable[[WordsReview, datetime], object], within: Within
+    token: str, name: str, form: Any, action: Callable[[WordsReview, datetime], object], within: Within
 ) -> Any:
-    """Handle a form on the moderation review page: run `do` in the `within` transaction and redirect, or redisplay
+    """Handle a form on the moderation review page: run `action` in the `within` transaction and redirect, or redisplay
     form `name` with errors.
     """
     row = queries.review(token)
     return handle_form(
         form,
-        partial(do, row),
+        partial(action, row),
         lambda refused: _review_page(queries.review(token), format_refusal_lines(refused), **{name: form}),
         url_for("conduct.review", token=token),
         within=within,
@@ -193,13 +200,13 @@ def decide(token: str) -> Any:
     """Submit the decision to hide or keep a reported contribution."""
     form = DecideForm()
 
-    def do(row: WordsReview, at: datetime) -> None:
+    def record_decision(row: WordsReview, at: datetime) -> None:
         """Hide or keep the contribution, unless it was edited after the page was loaded."""
         require_unchanged(queries.said(row.kind, row.said_id).edition)
         hide = form.outcome.data == "hide"
         actions.decide(get_actor(), row, hide, form.ground.data or "", form.reason.data or "", at)
 
-    return _step(token, "decide", form, do, publish)
+    return _step(token, "decide", form, record_decision, publish)
 
 
 @bp.post("/words/reviews/<token>/appeal")
@@ -222,11 +229,11 @@ def decide_appeal(token: str) -> Any:
     """Submit the decision on an appeal: restore the contribution or leave it hidden."""
     form = DecideAppealForm()
 
-    def do(row: WordsReview, at: datetime) -> None:
+    def record_appeal_decision(row: WordsReview, at: datetime) -> None:
         """Record the submitted decision on an appeal against hiding a post."""
         actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", form.reason.data or "", at)
 
-    return _step(token, "decide_appeal", form, do, publish)
+    return _step(token, "decide_appeal", form, record_appeal_decision, publish)
 
 
 @bp.post("/words/reviews/<token>/words")
@@ -238,7 +245,7 @@ def read_hidden(token: str) -> Any:
         form,
         lambda at: actions.read_hidden(get_actor(), row, form.reason.data or "", at),
         lambda refused: _review_page(queries.review(token), format_refusal_lines(refused), read=form),
-        lambda words: make_response(_review_page(queries.review(token), words=words)),
+        lambda hidden_text: make_response(_review_page(queries.review(token), words=hidden_text)),
         within=begin_write,
     )
 
@@ -269,10 +276,10 @@ def public(place: str) -> Any:
 def public_json(place: str) -> Any:
     """Return a community's moderation statistics as JSON."""
     community, at = places.community(place), now()
-    told = public_queries.as_json(
+    statistics = public_queries.as_json(
         public_queries.months(community.id), public_queries.waiting(community.id, at)
     )
-    return jsonify({"place": community.code, "as_of": _instant(at), **told})
+    return jsonify({"place": community.code, "as_of": _instant(at), **statistics})
 
 
 def _instant(at: datetime) -> str:

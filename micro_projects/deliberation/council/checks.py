@@ -53,32 +53,42 @@ def results() -> Iterator[Finding]:
         case((Motion.form == "secret", _count_of(SecretBallot, choice)), else_=_count_of(CouncilVote, choice))
         for choice in rules.VOTES
     ]
-    about = aliased(SubjectRow)
-    own = select(Cycle.pack_json).select_from(AgendaItem).join(about, about.id == AgendaItem.subject_id)
-    own = own.join(Cycle, Cycle.id == about.cycle_id).where(AgendaItem.id == Motion.item_id)
+    item_subject = aliased(SubjectRow)
+    ruleset_query = (
+        select(Cycle.pack_json)
+        .select_from(AgendaItem)
+        .join(item_subject, item_subject.id == AgendaItem.subject_id)
+    )
+    ruleset_query = ruleset_query.join(Cycle, Cycle.id == item_subject.cycle_id).where(
+        AgendaItem.id == Motion.item_id
+    )
     query = (
-        select(Motion, CouncilSession, SubjectRow.code, own.correlate(Motion).scalar_subquery(), *cast)
+        select(
+            Motion, CouncilSession, SubjectRow.code, ruleset_query.correlate(Motion).scalar_subquery(), *cast
+        )
         .join(CouncilSession, CouncilSession.id == Motion.session_id)
         .join(SubjectRow, SubjectRow.id == CouncilSession.id)
         .where(or_(Motion.declared_at.is_not(None), Motion.state.in_(("carried", "lost"))))
     )
-    for motion, session, code, pack, yes, no, abstain in db.session.execute(query):
-        where = f"motion {motion.number} of session {code}"
+    for motion, session, code, ruleset_json, yes, no, abstain in db.session.execute(query):
+        label = f"motion {motion.number} of session {code}"
         if (motion.ayes, motion.noes, motion.abstentions) != (yes, no, abstain):
-            yield Finding(CHECK, f"{where}: its result does not count its votes")
+            yield Finding(CHECK, f"{label}: its result does not count its votes")
         needed = rules.yes_needed(motion.entitled or 0, session.majority_share)
-        if pack and motion.needed != needed:
-            needed = rules.yes_needed(motion.entitled or 0, rules.share(Pack.thawed(pack.encode()).majority))
+        if ruleset_json and motion.needed != needed:
+            needed = rules.yes_needed(
+                motion.entitled or 0, rules.share(Pack.thawed(ruleset_json.encode()).majority)
+            )
         carried = (motion.ayes or 0) >= needed
         if motion.needed != needed or (
             motion.state in ("carried", "lost") and carried != (motion.state == "carried")
         ):
-            yield Finding(CHECK, f"{where}: its result is not what the majority says")
+            yield Finding(CHECK, f"{label}: its result is not what the majority says")
         count = rules.head_count(
             motion.entitled or 0, motion.base or 0, session.quorum_share, third=session.third
         )
         if not count.met or count.base < rules.SMALLEST_BASE:
-            yield Finding(CHECK, f"{where}: voted without quorum")
+            yield Finding(CHECK, f"{label}: voted without quorum")
 
 
 def _count_of(table: Any, choice: str) -> Any:
@@ -125,7 +135,7 @@ def openings() -> Iterator[Finding]:
 
 def present() -> Iterator[Finding]:
     """Yield a finding for each vote cast by a member who was not present at the time."""
-    here = exists().where(
+    was_present = exists().where(
         Attendance.session_id == Motion.session_id,
         Attendance.person_id == CouncilVote.person_id,
         Attendance.came_at <= CouncilVote.at,
@@ -137,7 +147,7 @@ def present() -> Iterator[Finding]:
         .join(Motion, Motion.id == CouncilVote.motion_id)
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
     )
-    for code, number in db.session.execute(query.where(~here)):
+    for code, number in db.session.execute(query.where(~was_present)):
         yield Finding(CHECK, f"motion {number} of session {code}: somebody voted who was not there")
 
 
@@ -172,13 +182,13 @@ def nothing_typed() -> Iterator[Finding]:
     """Yield an integrity finding for each audit entry of an action that only the council may decide, such as
     advancing a proposal, without a motion on its subject at the same instant.
     """
-    moved = aliased(JournalEntry)
+    motion_entry = aliased(JournalEntry)
     decided = exists().where(
         AgendaItem.subject_id == JournalEntry.subject_id,
         AgendaItem.id == Motion.item_id,
-        moved.subject_kind == rules.MOTION.kind,
-        moved.subject_id == Motion.id,
-        moved.at == JournalEntry.at,
+        motion_entry.subject_kind == rules.MOTION.kind,
+        motion_entry.subject_id == Motion.id,
+        motion_entry.at == JournalEntry.at,
     )
     query = select(JournalEntry.act, JournalEntry.subject_kind, JournalEntry.subject_id)
     for act, kind, key in db.session.execute(query.where(JournalEntry.act.in_(BY_MOTION), ~decided)):
@@ -201,14 +211,14 @@ def secret_votes() -> Iterator[Finding]:
     for motion, code, opened, marked, closed, running in db.session.execute(
         query.where(or_(Motion.form == "secret", sealed, runs, marks > 0, ballots > 0))
     ):
-        where = f"motion {motion.number} of session {code}"
+        label = f"motion {motion.number} of session {code}"
         voting = motion.state == "voting" and motion.form == "secret"
         if motion.declared_at is not None and (opened != marked or marked < vote_rules.SMALLEST_SECRET):
-            yield Finding(CHECK, f"{where}: {opened} ballots of {marked} who voted")
+            yield Finding(CHECK, f"{label}: {opened} ballots of {marked} who voted")
         if motion.declared_at is None and opened:
-            yield Finding(CHECK, f"{where}: ballots of a vote that was not declared")
+            yield Finding(CHECK, f"{label}: ballots of a vote that was not declared")
         if (closed or running) and not voting:
-            yield Finding(CHECK, f"{where}: sealed votes are left of a vote that is over")
+            yield Finding(CHECK, f"{label}: sealed votes are left of a vote that is over")
 
 
 def secret_by_right() -> Iterator[Finding]:

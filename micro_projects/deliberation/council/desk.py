@@ -51,14 +51,19 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
         )
     ]
     for line in desk_queries.requirements(actor):
-        there = actor.roles_in(line.path)
-        if line.state != "open" and there & {"moderator", "officer"}:
-            asked = REQUIRED if line.by == "members" else REQUIRED_BY_RESIDENTS
-            where, what = {"place": line.place}, {"topic": line.topic}
-            items.append(DeskItem(asked, "council.convene", where, line.due_at, what))
-        elif line.state == "open" and line.by == "members" and "council_member" in there and not line.signed:
-            where, until = {"place": line.place}, line.started_at and line.started_at + COLLECTING
-            items.append(DeskItem(SUPPORT, "council.sessions", where, until, {"topic": line.topic}))
+        local_roles = actor.roles_in(line.path)
+        if line.state != "open" and local_roles & {"moderator", "officer"}:
+            msgid = REQUIRED if line.by == "members" else REQUIRED_BY_RESIDENTS
+            url_args, facts = {"place": line.place}, {"topic": line.topic}
+            items.append(DeskItem(msgid, "council.convene", url_args, line.due_at, facts))
+        elif (
+            line.state == "open"
+            and line.by == "members"
+            and "council_member" in local_roles
+            and not line.signed
+        ):
+            url_args, until = {"place": line.place}, line.started_at and line.started_at + COLLECTING
+            items.append(DeskItem(SUPPORT, "council.sessions", url_args, until, {"topic": line.topic}))
     for holding in actor.holdings if "moderator" in roles else ():
         if holding.role == "moderator":
             items += _to_convene(holding, now)
@@ -76,21 +81,23 @@ def _to_convene(holding: Holding, now: datetime) -> list[DeskItem]:
 
     Each task is due one notice period before the motion's deadline.
     """
-    listed, items, waiting = queries.live_items(holding.place_id, now), [], []
+    on_agenda, items, waiting = queries.live_items(holding.place_id, now), [], []
     dues = undecided(holding.place_id, now)
-    timed = any(due.until for _, due in dues)
-    ahead = timedelta(days=cycles.pack_of(holding.place_id).convene_days if timed else 0)
+    has_deadline = any(due.until for _, due in dues)
+    notice_period = timedelta(days=cycles.pack_of(holding.place_id).convene_days if has_deadline else 0)
     for purpose, due in dues:
-        if (purpose, due.subject.id) not in listed:
+        if (purpose, due.subject.id) not in on_agenda:
             waiting.append(due)
             continue
-        code, starts_at = listed[purpose, due.subject.id]
-        if due.until and now + ahead < due.until <= starts_at:
+        code, starts_at = on_agenda[purpose, due.subject.id]
+        if due.until and now + notice_period < due.until <= starts_at:
             facts = {"session": code, "code": due.code}
-            items.append(DeskItem(TOO_LATE, "council.session", {"code": code}, due.until - ahead, facts))
+            items.append(
+                DeskItem(TOO_LATE, "council.session", {"code": code}, due.until - notice_period, facts)
+            )
     if waiting:
         place = holding.path.strip("/").rpartition("/")[2]
-        until = min((due.until - ahead for due in waiting if due.until), default=None)
+        until = min((due.until - notice_period for due in waiting if due.until), default=None)
         items.append(DeskItem(CONVENE, "council.convene", {"place": place}, until, {"n": len(waiting)}))
     return items
 
@@ -107,8 +114,8 @@ def _list_paper_tasks(line: desk_queries.SessionLine, actor: Actor) -> list[Desk
     until = (record.entered_at if record else line.starts_at) + TIME_TO_RECORD
     args, facts = {"code": line.code}, {"session": line.code}
     if record is None or record.reviewed_by is not None:
-        what = CORRECT_RECORD if record else ENTER_RECORD
-        return [DeskItem(what, "council.enter_record", args, until, facts)] if moderates else []
+        msgid = CORRECT_RECORD if record else ENTER_RECORD
+        return [DeskItem(msgid, "council.enter_record", args, until, facts)] if moderates else []
     reviews = record.may_be_reviewed_by(actor.id)
     task = DeskItem(CONFIRM_RECORD, "council.review_record", args, until, facts, waits=not reviews)
     return [task] if reviews or moderates else []
@@ -118,29 +125,29 @@ def _of_session(line: desk_queries.SessionLine, roles: set[str], now: datetime) 
     """Return the task-list items that one council session creates for a user with these roles, such as chairing it
     or signing its minutes.
     """
-    named = {"code": line.code}
+    url_args = {"code": line.code}
     facts = {"session": line.code}
     items = []
     if "moderator" in roles:
         if line.too_few:
-            items.append(DeskItem(TOO_FEW, "council.chair", named, line.starts_at, facts, begins=True))
+            items.append(DeskItem(TOO_FEW, "council.chair", url_args, line.starts_at, facts, begins=True))
         if line.state in ("convened", "checking_in"):
-            items.append(DeskItem(CHECK_IN, "council.chair", named, line.starts_at, facts, begins=True))
+            items.append(DeskItem(CHECK_IN, "council.chair", url_args, line.starts_at, facts, begins=True))
         elif line.state == "open":
-            items.append(DeskItem(GO_ON, "council.chair", named, None, facts))
+            items.append(DeskItem(GO_ON, "council.chair", url_args, None, facts))
         elif line.open_corrections:
-            items.append(DeskItem(CORRECTIONS, "council.minutes", named, line.due_at, facts))
+            items.append(DeskItem(CORRECTIONS, "council.minutes", url_args, line.due_at, facts))
     if line.state == "minutes_drafted":
         if "moderator" in roles and not line.lot and not line.drawn:
-            items.append(DeskItem(SIGNERS, "council.minutes", named, line.due_at, facts))
+            items.append(DeskItem(SIGNERS, "council.minutes", url_args, line.due_at, facts))
         if line.lot and not line.drawn and not line.entered and roles & ENTRANTS:
             early = (NOT_YET,) if line.number_due_at and now < line.number_due_at else ()
-            items.append(DeskItem(NUMBER, "council.minutes", named, line.due_at, facts, early))
+            items.append(DeskItem(NUMBER, "council.minutes", url_args, line.due_at, facts, early))
         if line.must_sign and roles & {"moderator", "council_member"}:
-            items.append(DeskItem(SIGN, "council.minutes", named, line.due_at, facts))
+            items.append(DeskItem(SIGN, "council.minutes", url_args, line.due_at, facts))
     elif "council_member" in roles and line.called:
         if line.state == "convened":
-            items.append(DeskItem(READ, "council.session", named, line.starts_at, facts, begins=True))
+            items.append(DeskItem(READ, "council.session", url_args, line.starts_at, facts, begins=True))
         else:
-            items.append(DeskItem(ATTEND, "council.seat", named, line.starts_at, facts, begins=True))
+            items.append(DeskItem(ATTEND, "council.seat", url_args, line.starts_at, facts, begins=True))
     return items

@@ -180,7 +180,7 @@ def _apologies(on: date) -> ScalarSelect[int]:
 
 def _mine(path: InstrumentedAttribute[str], actor: Actor) -> ColumnElement[bool]:
     """Build the SQL condition that `path` is in or below an area where the actor holds a role."""
-    return in_or_below(path, (h.path for h in actor.holdings))
+    return in_or_below(path, (holding.path for holding in actor.holdings))
 
 
 @unpacks_until("signed")
@@ -239,7 +239,9 @@ class PassedOn(NamedTuple):
 def passed_on(actor: Actor, at: datetime | None = None) -> Sequence[PassedOn]:
     """Return the motions referred to the sub-district in the actor's areas, except those the actor is recused from."""
     rows = db.session.execute(*_passed_on(actor)).all()
-    barred = barred_choices(actor, [motion_id for *_, motion_id, maybe in rows if maybe], at or now())
+    barred = barred_choices(
+        actor, [motion_id for *_, motion_id, may_conflict in rows if may_conflict], at or now()
+    )
     return [PassedOn(code, due_at) for code, due_at, motion_id, _ in rows if motion_id not in barred]
 
 
@@ -252,14 +254,14 @@ def _passed_on(actor: Actor) -> Executable:
         Interest.place_id == SubjectRow.place_id,
         or_(Interest.person_id == actor.person_id, Interest.kin_id == actor.person_id),
     )
-    maybe = or_(
+    may_conflict = or_(
         reviewed() == actor.person_id,
         AgendaItem.subject_kind == "project",
         AgendaItem.subject_id.in_(select_written(actor.person_id)),
         declared.correlate(SubjectRow),
     )
     return (
-        select(SubjectRow.code, Motion.due_at, Motion.id, maybe)
+        select(SubjectRow.code, Motion.due_at, Motion.id, may_conflict)
         .join(SubjectRow, SubjectRow.id == Motion.session_id)
         .join(AgendaItem, AgendaItem.id == Motion.item_id)
         .where(Motion.state == "to_office", in_or_below(SubjectRow.path, actor.paths("officer", "district")))

@@ -42,7 +42,7 @@ from micro_projects.web.formatting import ZONE
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """Return the display title and URL of each session, keyed by id."""
     rows = db.session.execute(select(SubjectRow.id, SubjectRow.code).where(SubjectRow.id.in_(ids)))
-    return {r[0]: Described(_("议事会会议%(code)s", code=r[1]), f"/sessions/{r[1]}") for r in rows}
+    return {row[0]: Described(_("议事会会议%(code)s", code=row[1]), f"/sessions/{row[1]}") for row in rows}
 
 
 def committee_described(ids: Sequence[int]) -> dict[int, Described]:
@@ -52,7 +52,10 @@ def committee_described(ids: Sequence[int]) -> dict[int, Described]:
         .join(Place, Place.id == SubjectRow.place_id)
         .where(SubjectRow.id.in_(ids))
     )
-    return {r[0]: Described(_("常务委员会%(code)s", code=r[1]), f"/c/{r[2]}/council/committee") for r in rows}
+    return {
+        row[0]: Described(_("常务委员会%(code)s", code=row[1]), f"/c/{row[2]}/council/committee")
+        for row in rows
+    }
 
 
 def interested(subject_id: int) -> set[int]:
@@ -63,7 +66,7 @@ def interested(subject_id: int) -> set[int]:
 def panel_members(place_id: int, now: datetime | None = None) -> list[int]:
     """Return the person ids of council members in office at `now` (default: the present), for drawing a panel."""
     today = (now or door_now()).astimezone(ZONE).date()
-    return [m.person_id for m in queries.members(place_id, today)]
+    return [member.person_id for member in queries.members(place_id, today)]
 
 
 def being_voted_on(ids: Sequence[int]) -> bool:
@@ -109,7 +112,7 @@ def proposals_moved(proposals: Sequence[Any], act: str, by: Actor, now: datetime
 
 def decisions_void(proposals: Sequence[Any], by: Actor, now: datetime) -> None:
     """Void the council's decisions on these proposals, without changing the proposals' state."""
-    vote_effects.void_about_each(by, [one.id for one in proposals], now)
+    vote_effects.void_about_each(by, [proposal.id for proposal in proposals], now)
 
 
 def lot_wanted() -> ColumnElement[bool]:

@@ -49,12 +49,12 @@ def note_silence(by: Actor, cycle: Cycle, now: datetime) -> None:
     _disclose_agenda(cycle, SILENT, "", now)
 
 
-def _disclose_agenda(cycle: Cycle, msgid: str, words: str, now: datetime) -> None:
-    """Publish the committee's opinion on the agenda in the public log; empty `words` means it gave none."""
+def _disclose_agenda(cycle: Cycle, msgid: str, text: str, now: datetime) -> None:
+    """Publish the committee's opinion on the agenda in the public log; empty `text` means it gave none."""
     disclose_about(
         cycle,
         "deliberation.agenda_opinion",
         build_message(msgid, year=cycle.year),
         at=now,
-        facts={"cycle": cycle.code, "text": words, "silent": not words},
+        facts={"cycle": cycle.code, "text": text, "silent": not text},
     )

@@ -60,8 +60,8 @@ def decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
         journal.write_audit_entry(by, "proposal.defer_again", proposal.ref, now)
     else:
         transition_proposal(proposal, act, by=by, at=now)
-    told = notifications.WITHOUT_VOTE if choice == "to_residents" else notifications.COUNCIL[act]
-    notifications.send([proposal.author_id], told, proposal, now)
+    msgid = notifications.WITHOUT_VOTE if choice == "to_residents" else notifications.COUNCIL[act]
+    notifications.send([proposal.author_id], msgid, proposal, now)
 
 
 def require_may_advance(proposal: Proposal) -> None:
@@ -88,13 +88,13 @@ def post_d2(session: IsSubject, motions: Sequence[Motion], by: Actor, now: datet
     council session advanced, once its minutes are final (P9).
     """
     carried = {
-        m.subject_id: m
-        for m in motions
-        if m.subject_id is not None
-        and m.purpose == "proposal.advance"
-        and m.choice in ("carry", "to_residents")
+        motion.subject_id: motion
+        for motion in motions
+        if motion.subject_id is not None
+        and motion.purpose == "proposal.advance"
+        and motion.choice in ("carry", "to_residents")
     }
-    waiting = [p for p in proposals.by_ids(list(carried)) if p.state == "advanced"]
+    waiting = [candidate for candidate in proposals.by_ids(list(carried)) if candidate.state == "advanced"]
     of_cycle: dict[tuple[int, bool], list[Proposal]] = defaultdict(list)
     for proposal in waiting:
         assert proposal.cycle_id is not None
@@ -108,19 +108,21 @@ def _post(
 ) -> None:
     """Post the deliberation notice D2 for the proposals that a session decided, with the votes on each."""
     cycle = proposals.cycle_of(rows[0])
-    facts = disclosed_facts([p.id for p in rows])
-    few = sum(motions[p.id].choice == "to_residents" for p in rows)
+    facts = disclosed_facts([proposal.id for proposal in rows])
+    without_vote = sum(motions[proposal.id].choice == "to_residents" for proposal in rows)
     counts = {"year": cycle.year, "count": len(rows)}
     post_notice(
         by,
         "D2",
         cycle.subject,
-        [p.ref for p in rows],
-        build_message(D2_WITHOUT_VOTE, **counts, few=few) if few else build_message(D2_TEXT, **counts),
+        [proposal.ref for proposal in rows],
+        build_message(D2_WITHOUT_VOTE, **counts, few=without_vote)
+        if without_vote
+        else build_message(D2_TEXT, **counts),
         now,
         facts={
             "session": session.code,
-            "proposals": [facts[p.id] | _vote(motions[p.id]) for p in rows],
+            "proposals": [facts[proposal.id] | _vote(motions[proposal.id]) for proposal in rows],
         },
         supersedes=_before(rows),
         simplified=rows[0].simplified,
@@ -147,38 +149,43 @@ def disclosed_facts(ids: Sequence[int]) -> dict[int, dict[str, Any]]:
     professional opinions, ballot conditions, comments and arguments.
     """
     versions = proposals.versions(ids)
-    known = opinion_queries.in_force(ids)
-    opinions = _opinions(known)
+    current_opinions = opinion_queries.in_force(ids)
+    opinions = _opinions(current_opinions)
     rows = proposals.by_ids(list(ids))
-    lacking = condition_queries.load_conditions(rows)
-    withheld = {place_id: withheld_words(place_id) for place_id in {p.place_id for p in rows}}
-    counts, said = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
+    conditions = condition_queries.load_conditions(rows)
+    withheld = {place_id: withheld_words(place_id) for place_id in {proposal.place_id for proposal in rows}}
+    counts, comments = comment_queries.arguments(ids), comment_queries.shown(ids, COMMENTS_SHOWN)
     cards = (
         discussion_hooks.get_argument_cards(ids)
         if discussion_hooks.get_argument_cards.is_implemented()
         else {}
     )
-    on_card = {one: {reason.text for reason in (*card.for_, *card.against)} for one, card in cards.items()}
+    on_card = {
+        proposal_id: {reason.text for reason in (*card.for_, *card.against)}
+        for proposal_id, card in cards.items()
+    }
     hidden = discussion_hooks.list_hidden_card_passages(ids) if cards else {}
     return {
-        p.id: {
-            "proposal": p.code,
-            "version": p.version,
-            "text": text_facts(versions[p.id], withheld[p.place_id].get(p.author_id, ())),
-            "text_hash": versions[p.id].text_hash.hex(),
-            "price": _price(known.get(p.id)),
-            "opinions": opinions.get(p.id, []),
-            "conditions": [one.facts() for one in lacking[p.id]],
-            "arguments": counts[p.id],
+        proposal.id: {
+            "proposal": proposal.code,
+            "version": proposal.version,
+            "text": text_facts(
+                versions[proposal.id], withheld[proposal.place_id].get(proposal.author_id, ())
+            ),
+            "text_hash": versions[proposal.id].text_hash.hex(),
+            "price": _price(current_opinions.get(proposal.id)),
+            "opinions": opinions.get(proposal.id, []),
+            "conditions": [condition.facts() for condition in conditions[proposal.id]],
+            "arguments": counts[proposal.id],
             "comments": [
                 {"stance": stance or "none", "text": own_parts.mark_user_text(text)}
-                for stance, text in said[p.id]
-                if clean_line(text) not in on_card.get(p.id, ())  # do not repeat the argument card
-                if not any(words in clean_line(text) for words in hidden.get(p.id, ()))
+                for stance, text in comments[proposal.id]
+                if clean_line(text) not in on_card.get(proposal.id, ())  # do not repeat the argument card
+                if not any(passage in clean_line(text) for passage in hidden.get(proposal.id, ()))
             ],
-            **_card(cards.get(p.id)),
+            **_card(cards.get(proposal.id)),
         }
-        for p in rows
+        for proposal in rows
     }
 
 
@@ -187,40 +194,43 @@ def _card(card: Any) -> dict[str, Any]:
     if card is None or not (card.for_ or card.against):
         return {}
 
-    def lines(side: Sequence[Any]) -> list[dict[str, Any]]:
+    def serialize_side(side: Sequence[Any]) -> list[dict[str, Any]]:
         """Return the arguments on one side (for or against) of a proposal as data for a public notice: text, author
         and agreement counts.
         """
         return [
             {
-                "text": own_parts.mark_user_text(one.text),
-                "author": own_parts.mark_person_name(one.name),
-                "agree": one.agree,
-                "disagree": one.disagree,
+                "text": own_parts.mark_user_text(argument.text),
+                "author": own_parts.mark_person_name(argument.name),
+                "agree": argument.agree,
+                "disagree": argument.disagree,
             }
-            for one in side
+            for argument in side
         ]
 
     return {
         "card": {
-            "reasons_for": lines(card.for_),
-            "reasons_against": lines(card.against),
+            "reasons_for": serialize_side(card.for_),
+            "reasons_against": serialize_side(card.against),
             "more_for": card.more_for,
             "more_against": card.more_against,
         }
     }
 
 
-def _opinions(known: dict[int, InForce]) -> dict[int, list[dict[str, object]]]:
+def _opinions(by_proposal: dict[int, InForce]) -> dict[int, list[dict[str, object]]]:
     """Return each proposal's current professional opinions, with their line items and documents, as data for a
     public notice, keyed by proposal id. Runs two queries.
     """
-    rows = {one: [there.of[k] for k in opinion_rules.KINDS if k in there.of] for one, there in known.items()}
-    every = [row.id for of_one in rows.values() for row in of_one]
-    items, kept = opinion_queries.items(every), opinion_queries.files(every)
+    rows = {
+        proposal_id: [current.of[kind] for kind in opinion_rules.KINDS if kind in current.of]
+        for proposal_id, current in by_proposal.items()
+    }
+    opinion_ids = [row.id for opinions in rows.values() for row in opinions]
+    items, files = opinion_queries.items(opinion_ids), opinion_queries.files(opinion_ids)
     return {
-        one: [opinion_facts(row, items[row.id], kept[row.id]) for row in of_one]
-        for one, of_one in rows.items()
+        proposal_id: [opinion_facts(row, items[row.id], files[row.id]) for row in opinions]
+        for proposal_id, opinions in rows.items()
     }
 
 

@@ -51,9 +51,9 @@ def _questions(actor: Actor, now: datetime) -> list[DeskItem]:
     for question, title in question_queries.owed_by(actor, MOST):
         late = days_late(question.answer_by, now)
         facts = {"title": title} | ({"days": late} if late else {})
-        what = ANSWER_LATE if late else ANSWER
+        msgid = ANSWER_LATE if late else ANSWER
         items.append(
-            DeskItem(what, "deliberation.answer", {"token": question.token}, question.answer_by, facts)
+            DeskItem(msgid, "deliberation.answer", {"token": question.token}, question.answer_by, facts)
         )
     return items
 
@@ -64,9 +64,11 @@ def _visits(actor: Actor, now: datetime) -> list[DeskItem]:
     for visit, title in visit_queries.owed_by(actor, now, MOST):
         late = days_late(visit.report_due_at, now)
         facts = {"title": title} | ({"days": late} if late else {})
-        what = REPORT_LATE if late else REPORT
+        msgid = REPORT_LATE if late else REPORT
         items.append(
-            DeskItem(what, "deliberation.reporting_visit", {"token": visit.token}, visit.report_due_at, facts)
+            DeskItem(
+                msgid, "deliberation.reporting_visit", {"token": visit.token}, visit.report_due_at, facts
+            )
         )
     return items
 
@@ -77,26 +79,33 @@ def _opinions(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     awaited = opinion_queries.awaited_below(actor.paths("officer", "moderator"), actor.id)
     awaited += opinion_queries.awaited_of_counsel(actor.paths("counsel"), actor.id)
-    for proposal, since, cycle, lacking in {one.proposal.id: one for one in awaited}.values():
+    for proposal, since, cycle, lacking in {pending.proposal.id: pending for pending in awaited}.values():
         until = add_working_days(since, cycle.pack.opinion_days, working_days)
         counsels = "legality" in lacking and actor.holds(frozenset({"counsel"}), proposal.path)
         if counsels or actor.holds(frozenset({"officer"}), proposal.path):
             items.append((GIVE, "deliberation.opinions", proposal, until))
         elif "opinion" in lacking and until <= now and actor.holds(frozenset({"moderator"}), proposal.path):
             items.append((QUOTE, "deliberation.quotation", proposal, until))
-    return [DeskItem(what, to, {"code": p.code}, until, {"title": p.title}) for what, to, p, until in items]
+    return [
+        DeskItem(msgid, endpoint, {"code": subject.code}, until, {"title": subject.title})
+        for msgid, endpoint, subject, until in items
+    ]
 
 
 def _agendas(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return the actor's tasks to give the committee's opinion on a cycle's agenda before its deadline."""
-    own = in_or_below(SubjectRow.path, actor.paths("committee"))
+    in_own_areas = in_or_below(SubjectRow.path, actor.paths("committee"))
     items = []
-    for cycle_id, since in db.session.execute(due_queries.select_without_agenda_opinion().where(own)).all():
+    for cycle_id, since in db.session.execute(
+        due_queries.select_without_agenda_opinion().where(in_own_areas)
+    ).all():
         until = due_after(since, rules.AGENDA_DAYS)
         if now < until:
             cycle = cycles.by_id(cycle_id)
-            at = cycle.url_args
-            items.append(DeskItem(AGENDA, "deliberation.agenda_opinion", at, until, {"cycle": cycle.code}))
+            url_args = cycle.url_args
+            items.append(
+                DeskItem(AGENDA, "deliberation.agenda_opinion", url_args, until, {"cycle": cycle.code})
+            )
     return items
 
 

@@ -49,12 +49,12 @@ def agenda_due(place_id: int, now: datetime, only: int | None = None) -> list[Ag
 
 def draft_upcoming(earliest: Mapping[Proposal, datetime | None]) -> list[AgendaDue]:
     """Return the motions to advance those proposals on notice that were assessed at screening."""
-    ids = [p.id for p in earliest]
+    ids = [proposal.id for proposal in earliest]
     opinions, versions = opinion_queries.in_force(ids), proposals.versions(ids)
     ready = [
-        opinion_queries.Due(p, proposals.cycle_of(p), assessed, versions[p.id].text_hash)
-        for p in earliest
-        if p.id in opinions and (assessed := opinions[p.id].assessed)
+        opinion_queries.Due(proposal, proposals.cycle_of(proposal), assessed, versions[proposal.id].text_hash)
+        for proposal in earliest
+        if proposal.id in opinions and (assessed := opinions[proposal.id].assessed)
     ]
     return _draft_motions(ready, earliest)
 
@@ -65,17 +65,21 @@ def _draft_motions(
     """Build the motion to advance each assessed proposal whose price is within its cap."""
     items = []
     for due in assessed:
-        p = due.proposal
-        cap = due.cycle.pack.cap(p.kind)
-        if rules.blocked(p.version, due.assessed, cap, owed=False):
+        proposal = due.proposal
+        cap = due.cycle.pack.cap(proposal.kind)
+        if rules.blocked(proposal.version, due.assessed, cap, owed=False):
             continue
-        facts = {"code": p.code, "title": p.title, "version": p.version}
-        words = TEXT if due.assessed.price is not None else TEXT_WITHOUT_PRICE
+        facts = {"code": proposal.code, "title": proposal.title, "version": proposal.version}
+        msgid = TEXT if due.assessed.price is not None else TEXT_WITHOUT_PRICE
         priced = {"price": due.assessed.price} if due.assessed.price is not None else {}
-        by_council = due.cycle.pack.for_procedure(p.simplified).resolve_by == "council"
-        title = build_message(TITLE, code=p.code, title=p.title)
-        text = build_message(BY_COUNCIL[words] if by_council else words, **facts, **priced)
-        items.append(AgendaDue(p.ref, p.code, title, text, due.text_hash, earliest=earliest.get(p)))
+        by_council = due.cycle.pack.for_procedure(proposal.simplified).resolve_by == "council"
+        title = build_message(TITLE, code=proposal.code, title=proposal.title)
+        text = build_message(BY_COUNCIL[msgid] if by_council else msgid, **facts, **priced)
+        items.append(
+            AgendaDue(
+                proposal.ref, proposal.code, title, text, due.text_hash, earliest=earliest.get(proposal)
+            )
+        )
     return items
 
 
@@ -87,8 +91,8 @@ def motion_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> No
 def legality(ids: Sequence[int]) -> dict[int, Standing]:
     """Return the latest legality opinion of each proposal that has one, as a ballot condition keyed by id (P10)."""
     return {
-        one: Standing("legality", row.version, row.favourable, row.given_by_told, row.at)
-        for one, row in opinion_queries.newest_legality(ids).items()
+        proposal_id: Standing("legality", row.version, row.favourable, row.given_by_told, row.at)
+        for proposal_id, row in opinion_queries.newest_legality(ids).items()
     }
 
 

@@ -30,10 +30,10 @@ _SUFFIX = {"opinion": "", "legality": "/legality"}
 def late_opinions(now: datetime) -> Iterator[Due]:
     """Yield a job per proposal version for overdue feasibility and price opinions, and one for legality (P7)."""
     working_days, done = calendar(), proposals.done_keys(OPINION)
-    for one in opinion_queries.awaited():
-        until = add_working_days(one.since, one.cycle.pack.opinion_days, working_days)
-        for what in one.lacking:
-            key = f"{one.proposal.id}:{one.since.isoformat()}" + _SUFFIX[what]
+    for pending in opinion_queries.awaited():
+        until = add_working_days(pending.since, pending.cycle.pack.opinion_days, working_days)
+        for kind in pending.lacking:
+            key = f"{pending.proposal.id}:{pending.since.isoformat()}" + _SUFFIX[kind]
             if until <= now and key not in done:
                 yield Due(key, until)
 
@@ -41,11 +41,11 @@ def late_opinions(now: datetime) -> Iterator[Due]:
 def note_opinion(due: Due, now: datetime) -> None:
     """Publish that the professional opinion on a proposal named by `due` is overdue, if it is still missing."""
     proposal = proposals.by_id(int(due.key.partition(":")[0]))
-    what = "legality" if due.key.endswith(_SUFFIX["legality"]) else "opinion"
-    given = opinion_queries.of(proposal)
-    require_due("legality" not in given.of if what == "legality" else given.assessed is None)
+    kind = "legality" if due.key.endswith(_SUFFIX["legality"]) else "opinion"
+    opinions = opinion_queries.of(proposal)
+    require_due("legality" not in opinions.of if kind == "legality" else opinions.assessed is None)
     require_due(proposal.state == "deliberating" and opinion_queries.until(proposal) <= now)
-    opinion_actions.note_overdue(CLOCK_ACTOR, proposal, what, due.due_at, now)
+    opinion_actions.note_overdue(CLOCK_ACTOR, proposal, kind, due.due_at, now)
 
 
 def silent_committees(now: datetime) -> Iterator[Due]:

@@ -41,10 +41,10 @@ COUNCIL = {
 
 def send(people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime) -> None:
     """Send the notification `msgid` to `people`, linking to the proposal."""
-    told = build_message(msgid, title=proposal.title)
+    message = build_message(msgid, title=proposal.title)
     inbox.send_notification(
         people,
-        told,
+        message,
         f"/proposals/{proposal.code}",
         now,
         at_once=msgid in (MERGE_OFFERED, OPINION_LATE, LEGALITY_LATE),
@@ -56,10 +56,12 @@ def asked(
 ) -> None:
     """Send the notification `msgid` about a question, linking to the answer form if an answer is owed."""
     facts = {"title": proposal.title, "until": question.due_at if msgid == ASKED else question.answer_by}
-    named = {name: value for name, value in facts.items() if f"%({name})" in msgid}
+    used_facts = {name: value for name, value in facts.items() if f"%({name})" in msgid}
     to_answer = msgid in (ASKED, ANSWER_SOON, ANSWER_LATE)
     url = f"/questions/{question.token}/answer" if to_answer else f"/proposals/{proposal.code}/discussion"
-    inbox.send_notification(people, build_message(msgid, **named), url, now, at_once=msgid == ANSWER_LATE)
+    inbox.send_notification(
+        people, build_message(msgid, **used_facts), url, now, at_once=msgid == ANSWER_LATE
+    )
 
 
 def visit(
@@ -72,5 +74,5 @@ def visit(
     **facts: str | datetime,
 ) -> None:
     """Send the notification `msgid` about a site visit, linking to the proposal's visits page."""
-    told = build_message(msgid, title=proposal.title, **facts)
-    inbox.send_notification(people, told, f"/proposals/{proposal.code}/visits", now, at_once=at_once)
+    message = build_message(msgid, title=proposal.title, **facts)
+    inbox.send_notification(people, message, f"/proposals/{proposal.code}/visits", now, at_once=at_once)

@@ -82,25 +82,32 @@ class Glance(NamedTuple):
 def glance(proposal: Proposal, now: datetime) -> Glance:
     """Load the summary of a proposal's discussion, opinions, ballot conditions and site visits in one query."""
     assert proposal.cycle_id is not None
-    summary, opinions, known, first = Summary(0, 0, 0, None), {}, {}, None
+    summary, opinions, conditions, first_notice_at = Summary(0, 0, 0, None), {}, {}, None
     visits, calendar = Visits(), 0
-    for row in (Row(*one) for one in db.session.execute(*_glance(now, proposal.id, proposal.cycle_id))):
-        what, _, kind = row.kind.partition("/")
-        if what == "said":
+    for row in (Row(*values) for values in db.session.execute(*_glance(now, proposal.id, proposal.cycle_id))):
+        row_type, _, kind = row.kind.partition("/")
+        if row_type == "said":
             summary = Summary(*(row.version, row.score, row.worst, row.note or None), row.amount, row.at)
-        elif what == "opinion":
+        elif row_type == "opinion":
             assert row.at is not None
             price = Money(row.amount) if row.amount != condition_rows.NONE else None
             opinions[kind] = Said(row.version, bool(row.good), row.who, row.at, price)
             if kind == "legality":
-                known[kind] = Standing(kind, row.version, bool(row.good), row.who, row.at)
-        elif what == "D2":
-            first, calendar = row.at, row.version
-        elif what == "visit":
+                conditions[kind] = Standing(kind, row.version, bool(row.good), row.who, row.at)
+        elif row_type == "D2":
+            first_notice_at, calendar = row.at, row.version
+        elif row_type == "visit":
             visits = visits._replace(**({"reported": row.version} if kind == "reported" else {kind: row.at}))
         else:
-            known[what] = condition_rows.standing(row)
-    return Glance(summary, opinions, condition_rules.lines(known, proposal.version), first, visits, calendar)
+            conditions[row_type] = condition_rows.standing(row)
+    return Glance(
+        summary,
+        opinions,
+        condition_rules.lines(conditions, proposal.version),
+        first_notice_at,
+        visits,
+        calendar,
+    )
 
 
 @built_once
@@ -123,25 +130,26 @@ def _summary(proposal_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a proposal's numbers of comments, questions, unanswered questions and hidden posts, its
     next answer deadline and any open merge offer, as one row of the proposal page's union query.
     """
-    said = select(func.count()).where(Comment.proposal_id == Proposal.id)
-    asked = select(func.count()).where(Question.proposal_id == Proposal.id)
+    comment_count = select(func.count()).where(Comment.proposal_id == Proposal.id)
+    question_count = select(func.count()).where(Question.proposal_id == Proposal.id)
     answered = exists().where(Answer.question_id == Question.id).correlate(Question)
-    gone = {
+    is_hidden = {
         kind: table.id.in_(conduct.hidden_ids(kind))
         for kind, table in (("comment", Comment), ("question", Question))
     }
-    open_ = asked.where(~answered, ~gone["question"])
+    open_ = question_count.where(~answered, ~is_hidden["question"])
     due = select(func.min(Question.answer_by)).where(
-        Question.proposal_id == Proposal.id, ~answered, ~gone["question"]
+        Question.proposal_id == Proposal.id, ~answered, ~is_hidden["question"]
     )
     offer = (
         select(func.max(Merge.token))
         .join(MergePart, MergePart.merge_id == Merge.id)
         .where(MergePart.proposal_id == Proposal.id, Merge.outcome == inline_literal("open"))
     )
-    hidden_too = (said.where(gone["comment"]), asked.where(gone["question"]))
+    hidden_too = (comment_count.where(is_hidden["comment"]), question_count.where(is_hidden["question"]))
     comments, questions, unanswered, *hidden = (
-        one.correlate(Proposal).scalar_subquery() for one in (said, asked, open_, *hidden_too)
+        query.correlate(Proposal).scalar_subquery()
+        for query in (comment_count, question_count, open_, *hidden_too)
     )
     return select(
         *condition_rows.columns(
@@ -182,8 +190,8 @@ def _opinions(proposal_id: int) -> Select[*tuple[Any, ...]]:
 def legality_rows(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     """Build the query for each proposal's latest legality opinion, as rows of the ballot conditions checklist."""
     newest = select(func.max(Opinion.id)).where(Opinion.proposal_id.in_(ids), Opinion.kind == "legality")
-    said = {"version": Opinion.version, "good": Opinion.favourable, "who": Opinion.given_by_told}
-    row = condition_rows.columns(Opinion.proposal_id, Opinion.kind, at=Opinion.at, **said)
+    columns = {"version": Opinion.version, "good": Opinion.favourable, "who": Opinion.given_by_told}
+    row = condition_rows.columns(Opinion.proposal_id, Opinion.kind, at=Opinion.at, **columns)
     return select(*row).where(Opinion.id.in_(newest.group_by(Opinion.proposal_id)))
 
 
@@ -202,18 +210,18 @@ def _visits(proposal_id: int, now: datetime) -> list[Select[*tuple[Any, ...]]]:
     next start, the oldest unreported start and the earliest report deadline.
     """
 
-    def row(kind: str, **given: Any) -> Select[*tuple[Any, ...]]:
+    def select_row(kind: str, **aggregates: Any) -> Select[*tuple[Any, ...]]:
         """Build a query that selects the aggregates `given` over a proposal's site visits, as a row tagged
         ``visit/<kind>`` in the proposal page's union query.
         """
-        what = condition_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **given)
-        return select(*what).where(SiteVisit.proposal_id == proposal_id)
+        columns = condition_rows.columns(cast(proposal_id, Integer), literal(f"visit/{kind}"), **aggregates)
+        return select(*columns).where(SiteVisit.proposal_id == proposal_id)
 
     unreported, begun = visit_queries.open_visits(), SiteVisit.starts_at <= now
     reported = exists().where(VisitReport.visit_id == SiteVisit.id).correlate(SiteVisit)
     return [
-        row("reported", version=func.count()).where(reported),
-        row("next", at=func.min(SiteVisit.starts_at)).where(unreported, ~begun),
-        row("past", at=func.min(SiteVisit.starts_at)).where(unreported, begun),
-        row("due", at=func.min(SiteVisit.report_due_at)).where(unreported, begun),
+        select_row("reported", version=func.count()).where(reported),
+        select_row("next", at=func.min(SiteVisit.starts_at)).where(unreported, ~begun),
+        select_row("past", at=func.min(SiteVisit.starts_at)).where(unreported, begun),
+        select_row("due", at=func.min(SiteVisit.report_due_at)).where(unreported, begun),
     ]

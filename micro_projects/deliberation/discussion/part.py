@@ -29,37 +29,43 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
         return Markup("")
     if proposal.state in _EARLY:
         return _render_comments(proposal, now)
-    own = actor is not None and (actor.person_id == proposal.author_id or is_worker(actor, proposal.path))
-    speaking = rules.may_speak(proposal.state)
-    known, cycle = page_queries.glance(proposal, now), proposals.cycle_of(proposal)
-    said = known.opinions or any(known.said) or any(known.visits)
-    if proposal.state == "withdrawn" and not said:
+    acts_as_author = actor is not None and (
+        actor.person_id == proposal.author_id or is_worker(actor, proposal.path)
+    )
+    is_deliberating = rules.may_speak(proposal.state)
+    overview, cycle = page_queries.glance(proposal, now), proposals.cycle_of(proposal)
+    has_activity = overview.opinions or any(overview.said) or any(overview.visits)
+    if proposal.state == "withdrawn" and not has_activity:
         return Markup("")
-    owes = proposal.state in _WITH_CONDITIONS
+    shows_conditions = proposal.state in _WITH_CONDITIONS
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "deliberation/discussion/_part.html",
             p=proposal,
-            known=known.said,
-            visits=known.visits,
-            may_visit=speaking and actor is not None and visit_queries.may_plan(actor, proposal),
+            known=overview.said,
+            visits=overview.visits,
+            may_visit=is_deliberating and actor is not None and visit_queries.may_plan(actor, proposal),
             at=now,
-            opinions=known.opinions,
-            lines=known.lines if owes else [],
+            opinions=overview.opinions,
+            lines=overview.lines if shows_conditions else [],
             freeze_days=cycle.pack.freeze_days,
-            freeze_by=condition_queries.freezes(cycle, known.first_d2, known.calendar) if owes else None,
+            freeze_by=condition_queries.freezes(cycle, overview.first_d2, overview.calendar)
+            if shows_conditions
+            else None,
             condition_names=condition_rules.CONDITIONS,
             condition_states=condition_rules.STATES,
             levels=condition_rules.LEVELS,
             may_record=_may_record(actor, proposal),
             kinds=opinion_rules.KINDS,
             verdicts=opinion_rules.VERDICTS,
-            speaking=speaking,
+            speaking=is_deliberating,
             commenting=rules.may_comment(proposal.state),
-            may_amend=own and speaking,
-            may_merge=own and proposal.state == "deliberating",
-            may_opine=speaking and may(actor, "deliberation.opinion", proposal.place_id, proposal.path),
-            may_quote=speaking and may(actor, "deliberation.quotation", proposal.place_id, proposal.path),
+            may_amend=acts_as_author and is_deliberating,
+            may_merge=acts_as_author and proposal.state == "deliberating",
+            may_opine=is_deliberating
+            and may(actor, "deliberation.opinion", proposal.place_id, proposal.path),
+            may_quote=is_deliberating
+            and may(actor, "deliberation.quotation", proposal.place_id, proposal.path),
         )
     )
 

@@ -39,7 +39,7 @@ def merge_parts(merge_id: int) -> list[tuple[MergePart, Proposal, str]]:
         .where(MergePart.merge_id == merge_id)
         .order_by(Merge.survivor_id != Proposal.id, Proposal.number)
     )
-    return [(r[0], r[1], r[2]) for r in db.session.execute(query)]
+    return [(row[0], row[1], row[2]) for row in db.session.execute(query)]
 
 
 def merged_texts(merge_id: int) -> dict[int, ProposalVersion]:
@@ -49,7 +49,10 @@ def merged_texts(merge_id: int) -> dict[int, ProposalVersion]:
         (MergePart.proposal_id == ProposalVersion.proposal_id)
         & (MergePart.version == ProposalVersion.number),
     )
-    return {v.proposal_id: v for v in db.session.scalars(query.where(MergePart.merge_id == merge_id))}
+    return {
+        version.proposal_id: version
+        for version in db.session.scalars(query.where(MergePart.merge_id == merge_id))
+    }
 
 
 def open_merges(ids: Sequence[int]) -> list[Merge]:

@@ -35,8 +35,8 @@ def speaker_of(by: Actor, about: About, entry: RollEntry | None) -> int:
         require(by.roll_entry(about.place_id) is not None, proposal_rules.NOT_LISTED)
         return by.id
     require(is_worker(by, about.path), proposal_rules.NOT_LISTED)
-    there = entry.place_id == about.place_id and entry.removed_at is None
-    require(there, proposal_rules.NOT_LISTED)
+    is_on_roll = entry.place_id == about.place_id and entry.removed_at is None
+    require(is_on_roll, proposal_rules.NOT_LISTED)
     return entry.person_id
 
 

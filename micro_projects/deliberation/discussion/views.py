@@ -45,15 +45,15 @@ def _agenda_page(place: str, year: Slug, form: AgendaForm, extra: Any = ()) -> s
     community, cycle = places.place(place), cycles.cycle(place, year)
     since = queries.agenda_since(cycle.id)
     until = places.due_after(since, rules.AGENDA_DAYS) if since else None
-    given = queries.agenda_opinion(cycle.id)
+    opinion = queries.agenda_opinion(cycle.id)
     allowed = may(get_actor_or_none(), "deliberation.agenda_opinion", cycle.place_id, cycle.path)
     return render_template(
         "deliberation/discussion/agenda_opinion.html",
         place=community,
         cycle=cycle,
-        given=given,
+        given=opinion,
         until=until,
-        open=allowed and given is None and until is not None and now() < until,
+        open=allowed and opinion is None and until is not None and now() < until,
         form=form,
         extra=list(extra),
     )

@@ -69,32 +69,34 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     Raises `Refused` if the notice is too short or the plan is incomplete.
     """
     permit(by, "forum.call", place.id, place.path)
-    pack = cycles.pack_of(place.id)
-    _require_whole(plan, now, pack)
-    about = queries.proposal_of(place.id, plan.about) if plan.about else None
-    require(about is not None or not plan.about, refusals.NO_SUBJECT, code=plan.about)
-    require(about is None or about.state not in GONE, IS_GONE)
-    own = open_cycle_of(about)
-    cycle = own or cycles.current(place.id)
+    ruleset = cycles.pack_of(place.id)
+    _require_whole(plan, now, ruleset)
+    proposal = queries.proposal_of(place.id, plan.about) if plan.about else None
+    require(proposal is not None or not plan.about, refusals.NO_SUBJECT, code=plan.about)
+    require(proposal is None or proposal.state not in GONE, IS_GONE)
+    own_cycle = open_cycle_of(proposal)
+    cycle = own_cycle or cycles.current(place.id)
     year = plan.starts_at.astimezone(ZONE).year
     code = f"{place.code}-{year}-T{queries.next_number(place.code, year):02d}"
     subject = journal.new_subject(Forum.KIND, code, place.id, place.path, cycle.id if cycle else None)
-    by_lot = plan.chosen == "lot"
+    by_draw = plan.chosen == "lot"
     forum = Forum(
         id=subject.id,
         subject=subject,
         form=plan.form,
         topic=plan.topic,
-        about_id=about.id if about else None,
+        about_id=proposal.id if proposal else None,
         starts_at=plan.starts_at,
         venue=plan.venue,
         online=plan.online,
         method=plan.method,
         chosen=plan.chosen,
         places=len(plan.invited) if plan.chosen == "invited" else plan.places,
-        dimensions=" ".join(d for d in rules.DIMENSIONS if by_lot and d in plan.dimensions),
+        dimensions=" ".join(
+            dimension for dimension in rules.DIMENSIONS if by_draw and dimension in plan.dimensions
+        ),
         responsible=plan.responsible,
-        feedback_days=(own.pack if own else pack).feedback_days,
+        feedback_days=(own_cycle.pack if own_cycle else ruleset).feedback_days,
         called_by=by.id,
         called_at=now,
         cancelled_reason="",
@@ -105,7 +107,8 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
     db.session.flush()
     db.session.add_all(ForumPart(forum_id=forum.id, part=part, name=name) for part, name in plan.parts)
     invited = [
-        new_participant(forum, now, name=name, why=why, by=by, flush=False) for name, why in plan.invited
+        new_participant(forum, now, name=name, why=reason, by=by, flush=False)
+        for name, reason in plan.invited
     ]
     journal.move_all(invited, rules.PARTICIPANT, "take", by=by, at=now, forum=code)
     journal.write_audit_entry(by, "forum.call", forum.ref, now, form=plan.form, chosen=plan.chosen)
@@ -115,29 +118,31 @@ def call(by: Actor, place: Place, plan: Plan, now: datetime) -> Forum:
 
 def open_cycle_of(about: Proposal | None) -> Cycle | None:
     """Return the proposal's cycle if it is open, otherwise None. A forum on the proposal belongs to that cycle."""
-    own = cycles.by_id(about.cycle_id) if about and about.cycle_id else None
-    return own if own and own.state == "open" else None
+    own_cycle = cycles.by_id(about.cycle_id) if about and about.cycle_id else None
+    return own_cycle if own_cycle and own_cycle.state == "open" else None
 
 
-def _require_whole(plan: Plan, now: datetime, pack: Pack) -> None:
+def _require_whole(plan: Plan, now: datetime, ruleset: Pack) -> None:
     """Raise `Refused` unless the forum plan is complete, consistent and gives enough advance notice."""
-    known = (
+    valid_choices = (
         plan.form in rules.FORMS,
         plan.chosen in rules.CHOSEN,
         plan.responsible in rules.RESPONSIBLE,
         all(part in rules.PARTS for part, _ in plan.parts),
     )
-    require(all(known), refusals.UNKNOWN)
+    require(all(valid_choices), refusals.UNKNOWN)
     require(
-        rules.called_in_time(now, plan.starts_at, pack.convene_days),
+        rules.called_in_time(now, plan.starts_at, ruleset.convene_days),
         refusals.TOO_LATE,
-        days=pack.convene_days,
-        earliest=days_ahead(now, pack.convene_days),
+        days=ruleset.convene_days,
+        earliest=days_ahead(now, ruleset.convene_days),
     )
     require(any(part == "moderator" and name for part, name in plan.parts), refusals.NO_MODERATOR)
     require(any(part == "notes" and name for part, name in plan.parts), refusals.NO_MODERATOR)
     if plan.chosen == "invited":
-        require(plan.invited and all(who and why for who, why in plan.invited), refusals.NOBODY_INVITED)
+        require(
+            plan.invited and all(guest and reason for guest, reason in plan.invited), refusals.NOBODY_INVITED
+        )
         require(len(plan.invited) <= rules.MOST_PLACES, refusals.NO_PLACES)
     else:
         require(not plan.invited, refusals.NOT_BY_INVITATION)
@@ -177,11 +182,11 @@ def new_participant(
     return row
 
 
-def _tell_authors(forum: Forum, told: Sentence, now: datetime, *, at_once: bool = False) -> None:
+def _tell_authors(forum: Forum, message: Sentence, now: datetime, *, at_once: bool = False) -> None:
     """Notify the people interested in the proposal that the forum is about, if there is one."""
     if forum.about_id is not None and journal_hooks.find_interested_people.is_implemented("proposal"):
         authors = sorted(journal_hooks.find_interested_people("proposal", forum.about_id))
-        inbox.send_notification(authors, told, url(forum), now, at_once=at_once)
+        inbox.send_notification(authors, message, url(forum), now, at_once=at_once)
 
 
 def _tell_called(forum: Forum, plan: Plan, now: datetime) -> None:
@@ -220,12 +225,15 @@ def _end(by: Actor, forum: Forum, act: str, reason: str, now: datetime) -> None:
     """Cancel a forum with the transition `act`, notify those concerned and publish the reason."""
     forum.cancelled_reason = reason
     journal.apply_transition(forum, rules.FORUM, act, by=by, at=now)
-    coming = now < forum.starts_at
+    is_upcoming = now < forum.starts_at
     tell_participants(
-        forum, build_message(notifications.CANCELLED, reason=reason, instead=True), now, at_once=coming
+        forum, build_message(notifications.CANCELLED, reason=reason, instead=True), now, at_once=is_upcoming
     )
     _tell_authors(
-        forum, build_message(notifications.YOURS_CANCELLED, reason=reason, instead=True), now, at_once=coming
+        forum,
+        build_message(notifications.YOURS_CANCELLED, reason=reason, instead=True),
+        now,
+        at_once=is_upcoming,
     )
     sentence = build_message(CANCELLED, forum=forum.code, reason=reason)
     disclose_of(
@@ -253,19 +261,22 @@ def _over(by: Actor, forum: Forum, now: datetime) -> None:
     until = places.due_after(now, forum.feedback_days)
     forum.held_at, forum.feedback_due_at = now, until
     journal.apply_transition(forum, rules.FORUM, "hold", by=by, at=now)
-    came = queries.came(queries.participants(forum.id))
+    attendee_count = queries.came(queries.participants(forum.id))
     points = queries.points(forum.id)
-    owing = people.holders(forum.path, now, [forum.responsible])
+    responsible = people.holders(forum.path, now, [forum.responsible])
     inbox.send_notification(
-        (h.person_id for h in owing), build_message(notifications.OWE, until=until), url(forum), now
+        (holder.person_id for holder in responsible),
+        build_message(notifications.OWE, until=until),
+        url(forum),
+        now,
     )
     disclose_of(
         forum,
         "forum.held",
-        build_message(HELD, forum=forum.code, came=came, points=len(points), until=until),
+        build_message(HELD, forum=forum.code, came=attendee_count, points=len(points), until=until),
         now,
         {
-            "came": came,
+            "came": attendee_count,
             "due_at": until.isoformat(),
             "forum": forum.code,
             "points_made": telling.made(points),
@@ -287,7 +298,9 @@ def tell_participants(forum: Forum, told: Sentence, now: datetime, *, at_once: b
     """Send a notification to every resident who is taking part in the forum or has been asked to."""
     rows = queries.participants(forum.id)
     people_ids: Iterable[int] = {
-        p.row.person_id for p in rows if p.row.person_id is not None and p.row.state != "out"
+        participant.row.person_id
+        for participant in rows
+        if participant.row.person_id is not None and participant.row.state != "out"
     }
     inbox.send_notification(sorted(people_ids), told, url(forum), now, at_once=at_once)
 

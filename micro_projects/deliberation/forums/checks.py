@@ -17,15 +17,15 @@ CHECK = "forums"
 
 def answered_whole() -> Iterator[Finding]:
     """Yield a finding for each forum marked as answered that has a point without feedback."""
-    left = exists().where(ForumPoint.forum_id == Forum.id, ForumPoint.outcome.is_(None))
+    has_unanswered = exists().where(ForumPoint.forum_id == Forum.id, ForumPoint.outcome.is_(None))
     query = select(SubjectRow.code).join(Forum, Forum.id == SubjectRow.id)
-    for code in db.session.scalars(query.where(Forum.state == "answered", left)):
+    for code in db.session.scalars(query.where(Forum.state == "answered", has_unanswered)):
         yield Finding(CHECK, f"forum {code} is answered, but not each of its points")
 
 
 def places_kept() -> Iterator[Finding]:
     """Yield a finding for each forum with more participants than places."""
-    inside = (
+    counts = (
         select(ForumParticipant.forum_id, func.count().label("n"))
         .where(ForumParticipant.state == "taking_part")
         .group_by(ForumParticipant.forum_id)
@@ -34,8 +34,8 @@ def places_kept() -> Iterator[Finding]:
     query = (
         select(SubjectRow.code)
         .join(Forum, Forum.id == SubjectRow.id)
-        .join(inside, inside.c.forum_id == Forum.id)
-        .where(inside.c.n > Forum.places)
+        .join(counts, counts.c.forum_id == Forum.id)
+        .where(counts.c.n > Forum.places)
     )
     for code in db.session.scalars(query):
         yield Finding(CHECK, f"forum {code}: more take part than it has places")
@@ -45,12 +45,16 @@ def drawn_by_lot() -> Iterator[Finding]:
     """Repeat each forum's random draw and yield a finding if the people first invited differ from its result."""
     query = select(Forum, SubjectRow.code).join(SubjectRow, SubjectRow.id == Forum.id)
     for forum, code in db.session.execute(query.where(Forum.drawn_at.is_not(None))):
-        order = [one for one, _ in queries.lot_order(forum.lot_id or 0)]
+        order = [drawn_code for drawn_code, _ in queries.lot_order(forum.lot_id or 0)]
         cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
         limits = draw_rules.quotas(cells, dimensions, forum.places)
         picked = draw_rules.pick(order, cells, dimensions, limits, forum.places)
-        first = {p.row.code for p in queries.participants(forum.id) if p.row.at == forum.drawn_at}
-        if first != set(picked.chosen):
+        first_invited = {
+            participant.row.code
+            for participant in queries.participants(forum.id)
+            if participant.row.at == forum.drawn_at
+        }
+        if first_invited != set(picked.chosen):
             yield Finding(CHECK, f"forum {code}: others were asked than the lot drew")
 
 

@@ -76,16 +76,18 @@ def _to_confirm() -> ColumnElement[bool]:
 
 def _of(forum: Forum, unconfirmed: bool, actor: Actor, now: datetime) -> list[DeskItem]:
     """Return the tasks that one forum creates for the actor."""
-    named, facts = {"code": forum.code}, {"forum": forum.code}
+    url_args, facts = {"code": forum.code}, {"forum": forum.code}
     if forum.state == "held":
         owes = actor.holds(frozenset({forum.responsible}), forum.path)
-        line = DeskItem(FEEDBACK, "forums.feedback", named, forum.feedback_due_at, facts)
+        line = DeskItem(FEEDBACK, "forums.feedback", url_args, forum.feedback_due_at, facts)
         return [line] if owes else []
     if not actor.holds(RUNNERS, forum.path):
         return []
     if forum.chosen == "lot" and forum.state == "called":
-        return [DeskItem(DRAW, "forums.run", named, forum.starts_at, facts)] if now < forum.starts_at else []
-    items = [DeskItem(RUN, "forums.run", named, forum.starts_at, facts, begins=True)]
+        return (
+            [DeskItem(DRAW, "forums.run", url_args, forum.starts_at, facts)] if now < forum.starts_at else []
+        )
+    items = [DeskItem(RUN, "forums.run", url_args, forum.starts_at, facts, begins=True)]
     if unconfirmed:
-        items.insert(0, DeskItem(CONFIRM, "forums.run", named, forum.starts_at, facts))
+        items.insert(0, DeskItem(CONFIRM, "forums.run", url_args, forum.starts_at, facts))
     return items

@@ -55,16 +55,16 @@ def frozen(forum: Forum) -> Frozen:
         queries.population(forum.place_id),
         forum.dimensions.split(),
     )
-    listed = {one.person_id: one for one in people}
-    codes = Population.of(listed)
-    cells = draw_rules.merged({code: _cell(listed[person], dimensions) for code, person in codes.items()})
+    by_person = {resident.person_id: resident for resident in people}
+    codes = Population.of(by_person)
+    cells = draw_rules.merged({code: _cell(by_person[person], dimensions) for code, person in codes.items()})
     facts: dict[str, Any] = {}
     if cells:
         limits = draw_rules.quotas(cells, dimensions, forum.places)
         facts = {
             "cells": _shown(cells, dimensions),
             "population": codes.hash.hex(),
-            "quotas": [quota_facts(q) for q in limits],
+            "quotas": [quota_facts(quota) for quota in limits],
         }
     return Frozen(since, codes, cells, facts)
 
@@ -80,41 +80,46 @@ def prepare(
     permit(by, "forum.prepare_draw", forum.place_id, forum.path)
     require(forum.chosen == "lot", refusals.NOT_LOT)
     require(now < due_at < forum.starts_at, refusals.NUMBER_PAST)
-    made = ahead if ahead is not None and seen.same(ahead.since) else frozen(forum)
+    snapshot = ahead if ahead is not None and seen.same(ahead.since) else frozen(forum)
     require(
-        len(made.codes) >= max(forum.places, draw_rules.SMALLEST_CELL),
+        len(snapshot.codes) >= max(forum.places, draw_rules.SMALLEST_CELL),
         refusals.TOO_FEW,
-        people=len(made.codes),
+        people=len(snapshot.codes),
         places=forum.places,
     )
     journal.apply_transition(forum, rules.FORUM, "prepare_draw", by=by, at=now)
     db.session.flush()
     rows = [
-        (forum.id, one["codes"][0], " ".join(one["codes"][1:]), "|".join(made.cells[one["codes"][0]]))
-        for one in made.facts["cells"]
+        (
+            forum.id,
+            stratum["codes"][0],
+            " ".join(stratum["codes"][1:]),
+            "|".join(snapshot.cells[stratum["codes"][0]]),
+        )
+        for stratum in snapshot.facts["cells"]
     ]
     bulk.insert_rows(ForumCell, "forum_id code others cell", rows)
     actions.disclose_of(
         forum,
         "forum.population",
-        build_message(POPULATION, forum=forum.code, people=len(made.codes), places=forum.places),
+        build_message(POPULATION, forum=forum.code, people=len(snapshot.codes), places=forum.places),
         now,
         {
-            **made.facts,
+            **snapshot.facts,
             "balanced_by": forum.dimensions.split(),
             "forum": forum.code,
             "places": forum.places,
         },
     )
-    lot = lots.prepare(by, PURPOSE, forum.subject, [], source, due_at, now, codes=made.codes)
-    forum.lot_id = lot.id
-    return lot
+    draw = lots.prepare(by, PURPOSE, forum.subject, [], source, due_at, now, codes=snapshot.codes)
+    forum.lot_id = draw.id
+    return draw
 
 
-def _cell(one: queries.Listed, dimensions: Sequence[str]) -> Cell:
+def _cell(resident: queries.Listed, dimensions: Sequence[str]) -> Cell:
     """Return a candidate's stratum: their category in each of the dimensions (grid, age, sex)."""
-    known = {"grid": one.grid, "age": one.age_band, "sex": one.sex}
-    return tuple(known[d] or draw_rules.UNKNOWN for d in dimensions)
+    categories = {"grid": resident.grid, "age": resident.age_band, "sex": resident.sex}
+    return tuple(categories[dimension] or draw_rules.UNKNOWN for dimension in dimensions)
 
 
 def _shown(cells: Mapping[str, Cell], dimensions: Sequence[str]) -> list[dict[str, Any]]:
@@ -146,7 +151,11 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     forum = db.session.get_one(Forum, lot.subject_id)
     if forum.lot_id != lot.id or forum.state != "drawing":
         return
-    order = member_ids.codes if isinstance(member_ids, Members) else [c for c, _ in queries.lot_order(lot.id)]
+    order = (
+        member_ids.codes
+        if isinstance(member_ids, Members)
+        else [drawn_code for drawn_code, _ in queries.lot_order(lot.id)]
+    )
     cells, dimensions = queries.cells(forum.id), forum.dimensions.split()
     limits = draw_rules.quotas(cells, dimensions, forum.places)
     picked = draw_rules.pick(order, cells, dimensions, limits, forum.places)
@@ -157,11 +166,11 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
     forum.drawn_at = now
     db.session.flush()
     late = until <= now
-    told = (
+    message = (
         build_message(notifications.DRAWN_LATE) if late else build_message(notifications.DRAWN, until=until)
     )
     inbox.send_notification(
-        [people[code] for code in picked.chosen], told, actions.url(forum), now, at_once=late
+        [people[code] for code in picked.chosen], message, actions.url(forum), now, at_once=late
     )
     _pass_on(forum, [*people.values()], until, now)
     actions.disclose_of(
@@ -175,7 +184,7 @@ def drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None
             "lot": lot.code,
             "population": lot.population_hash.hex(),
             "reply_until": until.isoformat(),
-            "unmet": [quota_facts(q) for q in picked.unmet],
+            "unmet": [quota_facts(quota) for quota in picked.unmet],
         },
     )
 
@@ -213,10 +222,12 @@ def replace(
     assert forum.lot_id is not None
     assert fixed is not None
     rows = queries.asked(forum.id)
-    kept = [one.code for one in rows if one.state != "out"]
-    asked = [one.code for one in rows]
+    remaining_codes = [row.code for row in rows if row.state != "out"]
+    invited_codes = [row.code for row in rows]
     dimensions = forum.dimensions.split()
-    next_code = draw_rules.replacement(fixed.order, fixed.cells, dimensions, fixed.limits, kept, asked)
+    next_code = draw_rules.replacement(
+        fixed.order, fixed.cells, dimensions, fixed.limits, remaining_codes, invited_codes
+    )
     if next_code is not None:
         until = rules.reply_until(now, forum.starts_at)
         person = queries.drawn_as(forum.lot_id, next_code)
@@ -234,11 +245,15 @@ def replace(
     )
 
 
-def _pass_on(forum: Forum, asked: Sequence[int], until: datetime, now: datetime) -> None:
+def _pass_on(forum: Forum, person_ids: Sequence[int], until: datetime, now: datetime) -> None:
     """Ask community workers to contact invitees whom notifications cannot reach, if there is still time to reply."""
-    if now < until and (unreached := passing_on.unreached(asked, forum.place_id)):
-        numbers = [str(n) for n, one in enumerate(queries.asked(forum.id), 1) if one.person_id in unreached]
-        told = build_message(
+    if now < until and (unreached := passing_on.unreached(person_ids, forum.place_id)):
+        numbers = [
+            str(number)
+            for number, invitee in enumerate(queries.asked(forum.id), 1)
+            if invitee.person_id in unreached
+        ]
+        message = build_message(
             notifications.ASK_DRAWN, forum=forum.code, numbers=", ".join(numbers), until=until
         )
-        passing_on.ask_workers(forum.path, [(told, f"{actions.url(forum)}/run")], now)
+        passing_on.ask_workers(forum.path, [(message, f"{actions.url(forum)}/run")], now)

@@ -43,38 +43,42 @@ def merged(cells: Mapping[str, Cell]) -> dict[str, Cell]:
     A small stratum's categories are replaced by ``other``, last dimension first. Any remainder absorbs the smallest
     other stratum.
     """
-    now = dict(cells)
-    for at in reversed(range(len(next(iter(now.values()), ())))):
-        sizes = Counter(now.values())
-        now = {
-            code: (*cell[:at], OTHER, *cell[at + 1 :]) if sizes[cell] < SMALLEST_CELL else cell
-            for code, cell in now.items()
+    strata = dict(cells)
+    for index in reversed(range(len(next(iter(strata.values()), ())))):
+        sizes = Counter(strata.values())
+        strata = {
+            code: (*cell[:index], OTHER, *cell[index + 1 :]) if sizes[cell] < SMALLEST_CELL else cell
+            for code, cell in strata.items()
         }
     while True:
-        sizes = Counter(now.values())
-        small = [cell for cell, n in sizes.items() if n < SMALLEST_CELL]
+        sizes = Counter(strata.values())
+        small = [cell for cell, size in sizes.items() if size < SMALLEST_CELL]
         if not small or len(sizes) == 1:
-            return now
+            return strata
         rest: Cell = (OTHER,) * len(small[0])
-        taken = set(small) | {
-            min((c for c in sizes if c not in small), key=lambda c: (sizes[c], c), default=rest)
+        to_merge = set(small) | {
+            min(
+                (stratum for stratum in sizes if stratum not in small),
+                key=lambda stratum: (sizes[stratum], stratum),
+                default=rest,
+            )
         }
-        now = {code: rest if cell in taken else cell for code, cell in now.items()}
+        strata = {code: rest if cell in to_merge else cell for code, cell in strata.items()}
 
 
 def quotas(cells: Mapping[str, Cell], dimensions: Sequence[str], seats: int) -> tuple[Quota, ...]:
     """Return the seat quotas of a stratified random draw: for each category of each dimension (such as an age
     band), its population share of `seats`, rounded down and up. `cells` maps candidates to their categories.
     """
-    found, sizes = [], Counter(cells.values())
-    for at, by in enumerate(dimensions):
+    result, sizes = [], Counter(cells.values())
+    for index, dimension in enumerate(dimensions):
         counts: Counter[str] = Counter()
         for cell, size in sizes.items():
-            counts[cell[at]] += size
+            counts[cell[index]] += size
         for category in sorted(counts):
             share = counts[category] * seats
-            found.append(Quota(by, category, share // len(cells), -(-share // len(cells))))
-    return tuple(found)
+            result.append(Quota(dimension, category, share // len(cells), -(-share // len(cells))))
+    return tuple(result)
 
 
 def pick(
@@ -101,11 +105,11 @@ def pick(
         else:
             full.add(cells[code])
     for quota in limits:
-        at = dimensions.index(quota.by)
+        index = dimensions.index(quota.by)
         for code in order:
-            if _count(chosen, cells, at, quota.category) >= quota.least:
+            if _count(chosen, cells, index, quota.category) >= quota.least:
                 break
-            if code not in chosen and cells[code][at] == quota.category:
+            if code not in chosen and cells[code][index] == quota.category:
                 chosen = _with(code, chosen, cells, dimensions, limits, seats)
                 chosen.sort(key=order.index)
     return Picked(tuple(chosen), _unmet(chosen, cells, dimensions, limits))
@@ -124,19 +128,19 @@ def replacement(
 
     Prefers a candidate from a category that is below its minimum.
     """
-    known = set(asked) | set(kept)
+    excluded = set(asked) | set(kept)
     # one sample per cell is enough
-    one_of = {cell: code for code, cell in cells.items() if code not in known}
-    fitting = {cell for cell, code in one_of.items() if _fits(code, kept, cells, dimensions, limits)}
+    sample_by_cell = {cell: code for code, cell in cells.items() if code not in excluded}
+    fitting = {cell for cell, code in sample_by_cell.items() if _fits(code, kept, cells, dimensions, limits)}
     short = [
-        (dimensions.index(q.by), q.category)
-        for q in limits
-        if _count(kept, cells, dimensions.index(q.by), q.category) < q.least
+        (dimensions.index(quota.by), quota.category)
+        for quota in limits
+        if _count(kept, cells, dimensions.index(quota.by), quota.category) < quota.least
     ]
-    needed = {cell for cell in fitting if any(cell[at] == category for at, category in short)}
+    needed = {cell for cell in fitting if any(cell[index] == category for index, category in short)}
     first = None
     for code in order if fitting else ():
-        if code not in known and cells[code] in fitting:
+        if code not in excluded and cells[code] in fitting:
             if cells[code] in needed or not needed:
                 return code
             first = first or code
@@ -160,10 +164,12 @@ def _with(
         return [*chosen, code]
     before = _missing(chosen, cells, dimensions, limits)
     for spared in reversed(chosen):
-        others = [c for c in chosen if c != spared]
+        others = [candidate for candidate in chosen if candidate != spared]
         if _fits(code, others, cells, dimensions, limits):
             after = _missing([*others, code], cells, dimensions, limits)
-            if sum(after) < sum(before) and all(a <= b for a, b in zip(after, before, strict=True)):
+            if sum(after) < sum(before) and all(
+                new_gap <= old_gap for new_gap, old_gap in zip(after, before, strict=True)
+            ):
                 return [*others, code]
     return chosen
 
@@ -179,23 +185,27 @@ def _fits(
     quota's maximum.
     """
     return all(
-        _count(chosen, cells, at, quota.category) < quota.most
+        _count(chosen, cells, index, quota.category) < quota.most
         for quota in limits
-        for at in (dimensions.index(quota.by),)
-        if cells[code][at] == quota.category
+        for index in (dimensions.index(quota.by),)
+        if cells[code][index] == quota.category
     )
 
 
-def _count(chosen: Sequence[str], cells: Mapping[str, Cell], at: int, category: str) -> int:
-    """Count the chosen candidates who are in `category` on the dimension with index `at`."""
-    return sum(cells[c][at] == category for c in chosen)
+def _count(chosen: Sequence[str], cells: Mapping[str, Cell], index: int, category: str) -> int:
+    """Count the chosen candidates who are in `category` on the dimension with index `index`."""
+    return sum(cells[candidate][index] == category for candidate in chosen)
 
 
 def _unmet(
     chosen: Sequence[str], cells: Mapping[str, Cell], dimensions: Sequence[str], limits: Sequence[Quota]
 ) -> tuple[Quota, ...]:
     """Return the quotas whose minimum the chosen candidates do not reach."""
-    return tuple(q for q in limits if _count(chosen, cells, dimensions.index(q.by), q.category) < q.least)
+    return tuple(
+        quota
+        for quota in limits
+        if _count(chosen, cells, dimensions.index(quota.by), quota.category) < quota.least
+    )
 
 
 def _missing(
@@ -204,4 +214,7 @@ def _missing(
     """Return, for each quota of a stratified random draw, how many seats the `chosen` candidates fall short of its
     minimum.
     """
-    return [max(0, q.least - _count(chosen, cells, dimensions.index(q.by), q.category)) for q in limits]
+    return [
+        max(0, quota.least - _count(chosen, cells, dimensions.index(quota.by), quota.category))
+        for quota in limits
+    ]

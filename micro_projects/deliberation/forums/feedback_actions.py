@@ -54,19 +54,24 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
     not hold the responsible role.
     """
     permit(by, "forum.feedback", forum.place_id, forum.path)
-    who = rules.RESPONSIBLE[forum.responsible]
-    require(by.holds(frozenset({forum.responsible}), forum.path), refusals.NOT_RESPONSIBLE, who=_named(who))
+    role_label = rules.RESPONSIBLE[forum.responsible]
+    require(
+        by.holds(frozenset({forum.responsible}), forum.path), refusals.NOT_RESPONSIBLE, who=_named(role_label)
+    )
     rules.FORUM.target(forum.state, "answer")
     points = queries.points(forum.id)
     for point in points:
-        outcome, why = answers.get(point.number, ("", ""))
-        require(outcome in rules.OUTCOMES and why.strip(), refusals.UNANSWERED, number=point.number)
-        require(len(why) <= LONGEST_WHY, refusals.WHY_TOO_LONG, number=point.number, most=LONGEST_WHY)
-        point.outcome, point.why = outcome, why.strip()
+        outcome, reason = answers.get(point.number, ("", ""))
+        require(outcome in rules.OUTCOMES and reason.strip(), refusals.UNANSWERED, number=point.number)
+        require(len(reason) <= LONGEST_WHY, refusals.WHY_TOO_LONG, number=point.number, most=LONGEST_WHY)
+        point.outcome, point.why = outcome, reason.strip()
     db.session.flush()
     forum.answered_at = now
     journal.apply_transition(forum, rules.FORUM, "answer", by=by, at=now)
-    counts = {o: sum(p.outcome == o for p in points) for o in rules.OUTCOMES}
+    counts = {
+        outcome_code: sum(answered_point.outcome == outcome_code for answered_point in points)
+        for outcome_code in rules.OUTCOMES
+    }
     actions.tell_participants(forum, build_message(notifications.ANSWERED), now)
     actions.disclose_of(
         forum,
@@ -88,11 +93,11 @@ def feedback(by: Actor, forum: Forum, answers: Mapping[int, tuple[str, str]], no
     )
 
 
-def _named(who: str) -> str:
+def _named(label: str) -> str:
     """Translate a label into the current language."""
     from flask_babel import gettext
 
-    return str(gettext(who))
+    return str(gettext(label))
 
 
 def overdue(by: Actor, forum: Forum, now: datetime) -> None:
@@ -103,7 +108,7 @@ def overdue(by: Actor, forum: Forum, now: datetime) -> None:
     journal.write_audit_entry(by, "forum.overdue", forum.ref, now, responsible=forum.responsible)
     holders = people.holders(forum.path, now, [forum.responsible])
     inbox.send_notification(
-        (h.person_id for h in holders),
+        (holder.person_id for holder in holders),
         build_message(notifications.OVERDUE),
         actions.url(forum),
         now,

@@ -35,7 +35,7 @@ MOMENT = ["%Y-%m-%dT%H:%M", "%Y-%m-%dT%H:%M:%S"]
 
 def _choices(table: dict[str, str]) -> list[SelectChoice]:
     """Turn a code-to-label mapping into lazily translated select choices."""
-    return [SelectChoice(key, _l(word)) for key, word in table.items()]
+    return [SelectChoice(key, _l(label)) for key, label in table.items()]
 
 
 class Call(Form):
@@ -45,8 +45,8 @@ class Call(Form):
         _l("形式"),
         [require_choice()],
         choices=[
-            SelectChoice(key, _l("%(form)s：%(topic)s", form=_l(word), topic=_l(rules.WHAT[key])))
-            for key, word in rules.FORMS.items()
+            SelectChoice(key, _l("%(form)s：%(topic)s", form=_l(label), topic=_l(rules.WHAT[key])))
+            for key, label in rules.FORMS.items()
         ],
     )
     topic = StringField(
@@ -93,13 +93,13 @@ class Call(Form):
 
     def parts(self) -> list[tuple[str, str]]:
         """Return (role, name) for the host, the note-taker and each expert entered."""
-        named = [("moderator", self.host.data), ("notes", self.notes.data)]
-        return [*named, *(("expert", line) for line in _lines(self.experts.data))]
+        organisers = [("moderator", self.host.data), ("notes", self.notes.data)]
+        return [*organisers, *(("expert", line) for line in _lines(self.experts.data))]
 
     def invitations(self) -> list[tuple[str, str]]:
         """Parse the invitee lines, each ``name: reason``, into (name, reason) pairs."""
         split = (line.replace(":", "：", 1).partition("：") for line in _lines(self.invited.data))  # zh only
-        return [(who.strip(), why.strip()) for who, _, why in split]
+        return [(name.strip(), reason.strip()) for name, _, reason in split]
 
 
 def _lines(text: str | None) -> list[str]:

@@ -49,17 +49,15 @@ def interested(subject_id: int) -> set[int]:
 def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     """Render the forums section of a proposal's page; empty if it has none and the user cannot announce one."""
     forums = queries.about(proposal.id)
-    calls_one = proposal.state == "deliberating" and may(
-        actor, "forum.call", proposal.place_id, proposal.path
-    )
-    if not forums and not calls_one:
+    may_call = proposal.state == "deliberating" and may(actor, "forum.call", proposal.place_id, proposal.path)
+    if not forums and not may_call:
         return Markup("")
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "deliberation/forums/_part.html",
             forums=forums,
             proposal=proposal,
-            calls_one=calls_one,
+            calls_one=may_call,
             place_code=proposal.path.strip("/").rpartition("/")[2],
             forms=rules.FORMS,
             states=rules.STATES,

@@ -46,8 +46,8 @@ def confirm(by: Actor, forum: Forum, row: ForumParticipant, choice: str, now: da
     require(choice in ("take", "decline"), refusals.UNKNOWN)
     require(choice == "decline" or queries.taking_part(forum.id) < forum.places, refusals.FULL)
     journal.apply_transition(row, rules.PARTICIPANT, choice, by=by, at=now, forum=forum.code)
-    told = build_message(notifications.CONFIRMED if choice == "take" else notifications.NOT_CONFIRMED)
-    inbox.send_notification([row.person_id], told, actions.url(forum), now, at_once=True)
+    message = build_message(notifications.CONFIRMED if choice == "take" else notifications.NOT_CONFIRMED)
+    inbox.send_notification([row.person_id], message, actions.url(forum), now, at_once=True)
 
 
 def lineup_for(by: Actor, forum: Forum) -> draw_actions.Lineup | None:
@@ -56,8 +56,10 @@ def lineup_for(by: Actor, forum: Forum) -> draw_actions.Lineup | None:
     """
     if forum.state != "drawing":
         return None
-    can = by.holds(frozenset({"worker"}), forum.path) or queries.of_person(forum.id, by.id) is not None
-    return draw_actions.lineup(forum) if can else None
+    may_decline = (
+        by.holds(frozenset({"worker"}), forum.path) or queries.of_person(forum.id, by.id) is not None
+    )
+    return draw_actions.lineup(forum) if may_decline else None
 
 
 def reply(

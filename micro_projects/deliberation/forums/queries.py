@@ -49,9 +49,9 @@ class Page(NamedTuple):
 def page(code: str) -> Page:
     """Return the forum with this code and the related data for its page. Raises `Refused` (404) if there is none."""
     subject = get_alias(SubjectRow, "subject")
-    why = redact_column(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
+    reason = redact_column(Forum.cancelled_reason, Forum.KIND, Forum.id, "forum.cancelled", "said")
     query = (
-        _joined(select(Forum, Place, Lot, subject.code, Proposal.title, why).select_from(Forum))
+        _joined(select(Forum, Place, Lot, subject.code, Proposal.title, reason).select_from(Forum))
         .join(Place, Place.id == SubjectRow.place_id)
         .outerjoin(Lot, Lot.id == Forum.lot_id)
         .outerjoin(subject, subject.id == Forum.about_id)
@@ -64,8 +64,8 @@ def page(code: str) -> Page:
 def forum(code: str) -> Forum:
     """Return the forum with this code. Raises `Refused` (404) if there is none."""
     query = _joined(select(Forum)).where(SubjectRow.kind == Forum.KIND, SubjectRow.code == code)
-    one: Forum = require_found(db.session.scalar(query), NO_FORUM)
-    return one
+    row: Forum = require_found(db.session.scalar(query), NO_FORUM)
+    return row
 
 
 def _joined(query: Any) -> Any:
@@ -183,13 +183,13 @@ class Numbered(NamedTuple):
 
 def participants(forum_id: int) -> list[Participant]:
     """Return all of a forum's participants and invitees in order, including those who dropped out."""
-    return [Participant(p.row, p.public, p.entry) for p in numbered(forum_id)]
+    return [Participant(item.row, item.public, item.entry) for item in numbered(forum_id)]
 
 
 def numbered(forum_id: int) -> list[Numbered]:
     """Return all of a forum's participants, including those who dropped out, each with household and list number."""
     place = select(SubjectRow.place_id).where(SubjectRow.id == forum_id).scalar_subquery()
-    listed = (RollEntry.place_id == place) & RollEntry.removed_at.is_(None)
+    is_on_roll = (RollEntry.place_id == place) & RollEntry.removed_at.is_(None)
     query = (
         select(
             ForumParticipant,
@@ -199,7 +199,7 @@ def numbered(forum_id: int) -> list[Numbered]:
             func.row_number().over(order_by=ForumParticipant.id),
         )
         .outerjoin(Person, Person.id == ForumParticipant.person_id)
-        .outerjoin(RollEntry, (RollEntry.person_id == ForumParticipant.person_id) & listed)
+        .outerjoin(RollEntry, (RollEntry.person_id == ForumParticipant.person_id) & is_on_roll)
         .where(ForumParticipant.forum_id == forum_id)
         .order_by(ForumParticipant.id)
     )
@@ -231,7 +231,7 @@ def _asked(forum_id: int) -> Select[int | None, str, str]:
 
 def came(rows: Iterable[Participant | Numbered]) -> int:
     """Count the distinct forum participants who checked in; a person with several rows counts once."""
-    return len({one.row.person_id or -one.row.id for one in rows if one.row.came_at is not None})
+    return len({item.row.person_id or -item.row.id for item in rows if item.row.came_at is not None})
 
 
 def participant(forum_id: int, participant_id: int) -> ForumParticipant | None:
@@ -289,10 +289,10 @@ def cells(forum_id: int) -> dict[str, tuple[str, ...]]:
     """Map each resident's pseudonymous code in a forum's random draw to their published stratum: a tuple of
     categories, such as grid and age band.
     """
-    found: dict[str, tuple[str, ...]] = {}
+    cell_by_code: dict[str, tuple[str, ...]] = {}
     for row in db.session.scalars(select(ForumCell).where(ForumCell.forum_id == forum_id)):
-        found |= dict.fromkeys([row.code, *row.others.split()], tuple(row.cell.split("|")))
-    return found
+        cell_by_code |= dict.fromkeys([row.code, *row.others.split()], tuple(row.cell.split("|")))
+    return cell_by_code
 
 
 def lot_codes(lot_id: int) -> Sequence[str]:

@@ -128,5 +128,5 @@ def standing(state: str, forum_state: str) -> str:
     """Return the label (a message id) for a participant's state; "not confirmed" if still pending once the forum is
     over.
     """
-    over = forum_state in ("held", "answered", "cancelled")
-    return N_("没有确认") if over and state == "asked" else PARTICIPANT_STATES[state]
+    has_ended = forum_state in ("held", "answered", "cancelled")
+    return N_("没有确认") if has_ended and state == "asked" else PARTICIPANT_STATES[state]

@@ -42,21 +42,21 @@ def run(code: str) -> Any:
 
 def _run(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     """Render the page for running a forum; raises `Refused` without permission."""
-    one = queries.page(code)
-    require(may(get_actor(), "forum.open", one.place.id, one.place.path), NOT_ALLOWED)
-    rows = queries.numbered(one.forum.id)
+    details = queries.page(code)
+    require(may(get_actor(), "forum.open", details.place.id, details.place.path), NOT_ALLOWED)
+    rows = queries.numbered(details.forum.id)
     context = {"number": NameNumber(None), "note": Note(None), "cancelling": Reason(None), **forms}
     return render_template(
         "deliberation/forums/run.html",
-        forum=one.forum,
-        place=one.place,
-        lot=one.lot,
-        rows=[p for p in rows if p.row.state != "out"],
-        points=queries.points(one.forum.id),
-        ready=rules.may_open(now(), one.forum.starts_at)
-        and (one.forum.chosen != "lot" or one.forum.drawn_at is not None),
-        at_counter=get_actor().holds(frozenset({"worker"}), one.place.path),
-        before=now() < one.forum.starts_at,
+        forum=details.forum,
+        place=details.place,
+        lot=details.lot,
+        rows=[participant for participant in rows if participant.row.state != "out"],
+        points=queries.points(details.forum.id),
+        ready=rules.may_open(now(), details.forum.starts_at)
+        and (details.forum.chosen != "lot" or details.forum.drawn_at is not None),
+        at_counter=get_actor().holds(frozenset({"worker"}), details.place.path),
+        before=now() < details.forum.starts_at,
         words=rules,
         extra=extra,
         **context,
@@ -72,14 +72,14 @@ def _back(code: str) -> Any:
 @allow("forum.prepare_draw")
 def prepare_draw(code: str) -> Any:
     """Set up a forum's random draw, publishing its strata, quotas and the source of the public number."""
-    form, ahead = NameNumber(), draw_actions.frozen(queries.forum(code))
+    form, snapshot = NameNumber(), draw_actions.frozen(queries.forum(code))
     return handle_form(
         form,
         lambda at: draw_actions.prepare(
-            get_actor(), queries.forum(code), form.source.data, form.when(), at, ahead
+            get_actor(), queries.forum(code), form.source.data, form.when(), at, snapshot
         ),
         lambda refused: _run(code, format_refusal_lines(refused), number=form),
-        lambda lot: url_for("notices.lot", code=lot.code),
+        lambda draw: url_for("notices.lot", code=draw.code),
     )
 
 
@@ -166,14 +166,14 @@ def feedback(code: str) -> Any:
 
 def _feedback(code: str, extra: list[str] | None = None) -> str:
     """Render the form for feedback on a forum's points; raises `Refused` unless the user has the responsible role."""
-    one = queries.page(code)
-    own = one.forum
-    require(get_actor().holds(frozenset({own.responsible}), own.path), NOT_ALLOWED)
+    details = queries.page(code)
+    forum = details.forum
+    require(get_actor().holds(frozenset({forum.responsible}), forum.path), NOT_ALLOWED)
     return render_template(
         "deliberation/forums/feedback.html",
-        forum=own,
-        place=one.place,
-        points=queries.points(own.id),
+        forum=forum,
+        place=details.place,
+        points=queries.points(forum.id),
         typed=request.form,
         words=rules,
         extra=extra,
@@ -184,12 +184,16 @@ def _feedback(code: str, extra: list[str] | None = None) -> str:
 @allow("forum.feedback")
 def feedback_post(code: str) -> Any:
     """Publish the submitted outcome and reason for each of a forum's points."""
-    typed = request.form
-    numbers = [parse_integer(k.removeprefix("why-")) for k in typed if k.startswith("why-")]
+    submitted = request.form
+    numbers = [
+        parse_integer(field_name.removeprefix("why-"))
+        for field_name in submitted
+        if field_name.startswith("why-")
+    ]
     answers = {
-        n: (typed.get(f"outcome-{n}", ""), clean_paragraphs(typed.get(f"why-{n}", "")))
-        for n in numbers
-        if n is not None
+        number: (submitted.get(f"outcome-{number}", ""), clean_paragraphs(submitted.get(f"why-{number}", "")))
+        for number in numbers
+        if number is not None
     }
     return handle_form(
         None,
@@ -204,19 +208,19 @@ def feedback_post(code: str) -> Any:
 @allow("forum.check_in")
 def sign_in_sheet(code: str) -> Any:
     """Return a forum's sign-in sheet as a PDF."""
-    one = queries.page(code)
-    require(may(get_actor(), "forum.check_in", one.place.id, one.place.path), NOT_ALLOWED)
+    details = queries.page(code)
+    require(may(get_actor(), "forum.check_in", details.place.id, details.place.path), NOT_ALLOWED)
     return documents.send_pdf(lambda: _sheet(code), f"{code}-sign-in")
 
 
 def _sheet(code: str) -> Document:
     """Build the printable sign-in sheet for a forum."""
-    one = queries.page(code)
-    forum = one.forum
+    details = queries.page(code)
+    forum = details.forum
     rows = [
-        [p.number, p.shown, _(rules.PARTICIPANT_STATES[p.row.state]), ""]
-        for p in queries.numbered(forum.id)
-        if p.row.state != "out"
+        [participant.number, participant.shown, _(rules.PARTICIPANT_STATES[participant.row.state]), ""]
+        for participant in queries.numbered(forum.id)
+        if participant.row.state != "out"
     ]
     columns = [(_("序号"), "text"), (_("姓名"), "text"), (_("报名情况"), "text"), (_("签名"), "blank")]
     pieces = [
@@ -228,4 +232,4 @@ def _sheet(code: str) -> Document:
         documents.prose(_("请本人签名。名单只供现场核对，不公开。")),
     ]
     title = _("%(form)s签到表", form=_(rules.FORMS[forum.form]))
-    return Document(title, one.place.name, code, forum.called_at, pieces)
+    return Document(title, details.place.name, code, forum.called_at, pieces)

@@ -13,7 +13,9 @@ def called(hosts: Iterable[tuple[str, str]], invited: Iterable[tuple[str, str]])
     """Return the log facts for a forum's organisers, as (role, name), and invitees, as (name, reason)."""
     return {
         "hosts": [{"name": mark_person_name(name), "part": part} for part, name in hosts],
-        "invited": [{"reason": mark_user_text(why), "guest": mark_person_name(who)} for who, why in invited],
+        "invited": [
+            {"reason": mark_user_text(reason), "guest": mark_person_name(guest)} for guest, reason in invited
+        ],
     }
 
 
@@ -21,12 +23,12 @@ def made(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
     """Return the log facts for the points raised at a forum."""
     return [
         {
-            "name": mark_person_name(p.name),
-            "number": p.number,
-            "text": mark_user_text(p.text),
-            "voice": p.voice,
+            "name": mark_person_name(point.name),
+            "number": point.number,
+            "text": mark_user_text(point.text),
+            "voice": point.voice,
         }
-        for p in points
+        for point in points
     ]
 
 
@@ -34,10 +36,10 @@ def answered(points: Iterable[ForumPoint]) -> list[dict[str, Any]]:
     """Return the log facts for a forum's points with their feedback. A point redacted earlier stays masked."""
     return [
         {
-            "reason": mark_user_text(p.why),
-            "became_of_it": p.outcome,
-            "number": p.number,
-            "text": mark_user_text(p.text_told),
+            "reason": mark_user_text(point.why),
+            "became_of_it": point.outcome,
+            "number": point.number,
+            "text": mark_user_text(point.text_told),
         }
-        for p in points
+        for point in points
     ]

@@ -32,7 +32,7 @@ def forums(place: str) -> Any:
     return render_template(
         "deliberation/forums/forums.html",
         place=community,
-        page=page(rows, lambda f: f.id),
+        page=page(rows, lambda row: row.id),
         may_call=may(get_actor_or_none(), "forum.call", community.id, community.path),
         forms=rules.FORMS,
         states=rules.STATES,
@@ -55,13 +55,18 @@ def _own(place: str) -> Place:
 
 def _call(community: Place, form: Call, extra: list[str] | None = None) -> str:
     """Render the form for calling a forum."""
-    pack = cycles.pack_of(community.id)
-    own = (
+    ruleset = cycles.pack_of(community.id)
+    own_cycle = (
         actions.open_cycle_of(queries.proposal_of(community.id, form.about.data)) if form.about.data else None
     )
-    feedback = (own.pack if own else pack).feedback_days
+    feedback = (own_cycle.pack if own_cycle else ruleset).feedback_days
     return render_template(
-        "deliberation/forums/call.html", place=community, form=form, extra=extra, pack=pack, feedback=feedback
+        "deliberation/forums/call.html",
+        place=community,
+        form=form,
+        extra=extra,
+        pack=ruleset,
+        feedback=feedback,
     )
 
 
@@ -107,38 +112,50 @@ def forum(code: str) -> Any:
 
 def forum_page(code: str, form: SignUp, extra: list[str] | None = None) -> str:
     """Render a forum's public page with the sign-up `form` and its error messages `extra`."""
-    one = queries.page(code)
-    own, place, who = one.forum, one.place, get_actor_or_none()
-    rows = queries.numbered(own.id)
-    mine = next((p for p in rows if who and p.row.person_id == who.person_id and p.row.state != "out"), None)
-    listed = bool(who and who.roll_entry(place.id) is not None)
-    inside = [p for p in rows if p.row.state == "taking_part"]
-    signing = own.chosen in ("open", "affected") and own.state in ("called", "open")
-    signing = signing and len(inside) < own.places
+    details = queries.page(code)
+    forum_row, place, actor = details.forum, details.place, get_actor_or_none()
+    rows = queries.numbered(forum_row.id)
+    own_participation = next(
+        (
+            participant
+            for participant in rows
+            if actor and participant.row.person_id == actor.person_id and participant.row.state != "out"
+        ),
+        None,
+    )
+    is_on_roll = bool(actor and actor.roll_entry(place.id) is not None)
+    confirmed = [participant for participant in rows if participant.row.state == "taking_part"]
+    takes_sign_ups = forum_row.chosen in ("open", "affected") and forum_row.state in ("called", "open")
+    takes_sign_ups = takes_sign_ups and len(confirmed) < forum_row.places
     return render_template(
         "deliberation/forums/forum.html",
-        forum=own,
+        forum=forum_row,
         place=place,
-        about_code=one.about_code,
-        about_title=one.about_title,
-        lot=one.lot,
-        parts=queries.parts(own.id),
-        points=queries.points(own.id),
+        about_code=details.about_code,
+        about_title=details.about_title,
+        lot=details.lot,
+        parts=queries.parts(forum_row.id),
+        points=queries.points(forum_row.id),
         rows=rows,
-        cancelled_reason=one.cancelled_reason,
-        inside=len(inside),
+        cancelled_reason=details.cancelled_reason,
+        inside=len(confirmed),
         came=queries.came(rows),
-        mine=mine,
-        listed=listed,
-        begun=own.starts_at <= now(),
-        my_code=queries.my_code(own.lot_id, who.id) if own.lot_id and who and listed else None,
-        may_sign_up=signing and listed and mine is None,
-        at_counter=signing and bool(who and who.holds(frozenset({"worker"}), place.path)),
-        runs=may(who, "forum.open", place.id, place.path),
-        owes=own.state == "held" and bool(who and who.holds(frozenset({own.responsible}), place.path)),
+        mine=own_participation,
+        listed=is_on_roll,
+        begun=forum_row.starts_at <= now(),
+        my_code=queries.my_code(forum_row.lot_id, actor.id)
+        if forum_row.lot_id and actor and is_on_roll
+        else None,
+        may_sign_up=takes_sign_ups and is_on_roll and own_participation is None,
+        at_counter=takes_sign_ups and bool(actor and actor.holds(frozenset({"worker"}), place.path)),
+        runs=may(actor, "forum.open", place.id, place.path),
+        owes=forum_row.state == "held"
+        and bool(actor and actor.holds(frozenset({forum_row.responsible}), place.path)),
         form=form,
         extra=extra,
-        late=own.state == "held" and own.feedback_due_at is not None and own.feedback_due_at <= now(),
+        late=forum_row.state == "held"
+        and forum_row.feedback_due_at is not None
+        and forum_row.feedback_due_at <= now(),
         words=rules,
     )
 
@@ -163,10 +180,16 @@ def sign_up(code: str) -> Any:
 def reply(code: str) -> Any:
     """Accept or decline an invitation, or leave a forum. An assisting community worker returns to the staff page."""
     choice, entry = request.form.get("choice", ""), request.form.get("entry", "")[:40]
-    whose = parse_integer(request.form.get("participant", "")) or 0
-    ahead = part_actions.lineup_for(get_actor(), queries.forum(code)) if choice == "decline" else None
+    participant_id = parse_integer(request.form.get("participant", "")) or 0
+    lineup = part_actions.lineup_for(get_actor(), queries.forum(code)) if choice == "decline" else None
     with begin_write() as at:
         part_actions.reply(
-            get_actor(), queries.forum(code), choice, at, entry_code=entry, participant_id=whose, ahead=ahead
+            get_actor(),
+            queries.forum(code),
+            choice,
+            at,
+            entry_code=entry,
+            participant_id=participant_id,
+            ahead=lineup,
         )
-    return redirect(url_for("forums.run" if entry or whose else "forums.forum", code=code), 303)
+    return redirect(url_for("forums.run" if entry or participant_id else "forums.forum", code=code), 303)

@@ -89,39 +89,39 @@ def say(
     """
     permit(by, "conversation.say", conversation.place_id, conversation.path)
     _require_open(conversation, now)
-    speaker = _speaker(by, conversation, entry)
+    author_id = _speaker(by, conversation, entry)
     words = clean_line(words)
     require(words, rules.EMPTY)
     require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
-    written = queries.written_by(conversation.id, speaker)
-    require(written < rules.OWN_STATEMENTS, rules.ENOUGH_SAID, most=rules.OWN_STATEMENTS)
-    there = queries.all_words(conversation.id)
-    require(len(there) < rules.MOST_STATEMENTS, rules.FULL)
-    require(words not in there, rules.SAID_ALREADY)
-    pack = cycles.pack_of(conversation.place_id)
+    own_count = queries.written_by(conversation.id, author_id)
+    require(own_count < rules.OWN_STATEMENTS, rules.ENOUGH_SAID, most=rules.OWN_STATEMENTS)
+    existing_texts = queries.all_words(conversation.id)
+    require(len(existing_texts) < rules.MOST_STATEMENTS, rules.FULL)
+    require(words not in existing_texts, rules.SAID_ALREADY)
+    ruleset = cycles.pack_of(conversation.place_id)
     conduct_actions.enforce_posting_limit(
-        by, conversation.place_id, conversation.path, now, pack, speaker=speaker
+        by, conversation.place_id, conversation.path, now, ruleset, speaker=author_id
     )
-    row = _add(conversation, len(there) + 1, words, speaker, False, now)
-    other = None if by.person_id == speaker else speaker
+    row = _add(conversation, len(existing_texts) + 1, words, author_id, False, now)
+    on_behalf_of = None if by.person_id == author_id else author_id
     journal.write_audit_entry(
-        by, "conversation.say", conversation.ref, now, on_behalf_of=other, statement=row.number
+        by, "conversation.say", conversation.ref, now, on_behalf_of=on_behalf_of, statement=row.number
     )
     return row
 
 
 def _add(
-    conversation: Conversation, number: int, words: str, author: int, seed: bool, now: datetime
+    conversation: Conversation, number: int, text: str, author: int, seed: bool, now: datetime
 ) -> Statement:
     """Store and return a new statement in a viewpoint survey; `seed` marks an initial one.
 
     Raises `Refused` if it contains personal numbers, such as a phone number.
     """
-    pii.require_no_personal_numbers(words)
+    pii.require_no_personal_numbers(text)
     row = Statement(
         conversation_id=conversation.id,
         number=number,
-        text=words,
+        text=text,
         seed=seed,
         author_id=author,
         at=now,
@@ -173,47 +173,47 @@ def _answer(
     require(set(answers.values()) <= set(rules.VALUES), rules.UNKNOWN_ANSWER)
     ids = queries.ids_of(conversation.id, list(answers))
     require(len(ids) == len(answers), rules.NO_STATEMENT)
-    given = {ids[number]: rules.VALUES[answer] for number, answer in answers.items()}
-    require(not hidden_words.hidden("statement", list(given)), rules.HIDDEN)
+    values = {ids[number]: rules.VALUES[answer] for number, answer in answers.items()}
+    require(not hidden_words.hidden("statement", list(values)), rules.HIDDEN)
     participant = db.session.get(Participant, (conversation.id, entry_id))
-    new = participant is None
+    is_new = participant is None
     if participant is None:
         participant = Participant(
             conversation_id=conversation.id, entry_id=entry_id, answers=0, cluster=None, key=None
         )
         db.session.add(participant)
-        other = None if by.person_id == person else person
-        journal.write_audit_entry(by, "conversation.answer", conversation.ref, now, on_behalf_of=other)
-    participant.answers += _set(conversation, entry_id, given)
-    if new:
+        on_behalf_of = None if by.person_id == person else person
+        journal.write_audit_entry(by, "conversation.answer", conversation.ref, now, on_behalf_of=on_behalf_of)
+    participant.answers += _set(conversation, entry_id, values)
+    if is_new:
         conversation.participants += 1
     db.session.flush()
 
 
-def _set(conversation: Conversation, entry_id: int, given: Mapping[int, int]) -> int:
+def _set(conversation: Conversation, entry_id: int, values: Mapping[int, int]) -> int:
     """Store a resident's survey answers (1 agree, -1 disagree, 0 pass), keyed by statement id, and update the
     counters; return how many were new rather than changed.
     """
-    kept = queries.stances_on(list(given), entry_id)
-    turned: defaultdict[tuple[int | None, int], list[int]] = defaultdict(list)
-    for statement_id, value in given.items():
-        if (row := kept.get(statement_id)) is None:
-            turned[None, value].append(statement_id)
+    existing = queries.stances_on(list(values), entry_id)
+    changes: defaultdict[tuple[int | None, int], list[int]] = defaultdict(list)
+    for statement_id, value in values.items():
+        if (row := existing.get(statement_id)) is None:
+            changes[None, value].append(statement_id)
             db.session.add(
                 Stance(
                     statement_id=statement_id, entry_id=entry_id, conversation_id=conversation.id, value=value
                 )
             )
         elif row.value != value:
-            turned[row.value, value].append(statement_id)
+            changes[row.value, value].append(statement_id)
             row.value = value
-    for (was, value), ids in turned.items():
-        counted = {COUNTERS[value]: COUNTERS[value] + 1}
-        if was is not None:
-            counted[COUNTERS[was]] = COUNTERS[was] - 1
-        db.session.execute(update(Statement).where(Statement.id.in_(ids)).values(counted))
-    conversation.answers += sum(map(len, turned.values()))
-    return len(given) - len(kept)
+    for (previous, value), ids in changes.items():
+        counter_updates = {COUNTERS[value]: COUNTERS[value] + 1}
+        if previous is not None:
+            counter_updates[COUNTERS[previous]] = COUNTERS[previous] - 1
+        db.session.execute(update(Statement).where(Statement.id.in_(ids)).values(counter_updates))
+    conversation.answers += sum(map(len, changes.values()))
+    return len(values) - len(existing)
 
 
 def _require_open(conversation: Conversation, now: datetime) -> None:

@@ -32,28 +32,31 @@ MOST_SKIPPED = 60
 @allow("conversation.answer")
 def answering(code: str) -> Any:
     """Show the next statement for the user to answer, or the one requested by number."""
-    sheet = queries.sheet(code)
-    c = sheet.conversation
-    entry = listed(get_actor(), c)
-    mine, skipped = queries.mine(c.id, entry), _skipped()
-    statements = queries.statements(c.id)
-    wanted = parse_integer(request.args.get("statement", ""))
-    waiting = [s for s in statements if s.id not in mine.answered]
-    heard = [Heard(s.number, s.agree, s.disagree, s.passed) for s in waiting]
-    following = rules.next_statement(heard, skipped)
-    by_number: dict[int | None, Statement] = {s.number: s for s in statements}
-    written = queries.written_by(c.id, get_actor().id)
+    page = queries.sheet(code)
+    conversation = page.conversation
+    entry = listed(get_actor(), conversation)
+    participation, skipped = queries.mine(conversation.id, entry), _skipped()
+    statements = queries.statements(conversation.id)
+    requested_number = parse_integer(request.args.get("statement", ""))
+    waiting = [statement for statement in statements if statement.id not in participation.answered]
+    tallies = [
+        Heard(statement.number, statement.agree, statement.disagree, statement.passed)
+        for statement in waiting
+    ]
+    following = rules.next_statement(tallies, skipped)
+    by_number: dict[int | None, Statement] = {statement.number: statement for statement in statements}
+    own_count = queries.written_by(conversation.id, get_actor().id)
     return render_template(
         "deliberation/viewpoints/answer.html",
-        sheet=sheet,
-        c=c,
-        state=standing(c, now()),
-        statement=by_number.get(wanted) or by_number.get(following.number if following else None),
+        sheet=page,
+        c=conversation,
+        state=standing(conversation, now()),
+        statement=by_number.get(requested_number) or by_number.get(following.number if following else None),
         skipped=skipped,
         done=len(statements) - len(waiting),
         total=len(statements),
         more=len(waiting) > 1,
-        own_left=max(0, rules.OWN_STATEMENTS - written),
+        own_left=max(0, rules.OWN_STATEMENTS - own_count),
     )
 
 
@@ -61,8 +64,8 @@ def _skipped() -> list[int]:
     """Return the numbers of the survey statements that the user most recently skipped, from the request's `skip`
     parameter.
     """
-    typed = request.values.get("skip", "", type=str)[:400].split(",")
-    return [n for one in typed if (n := parse_integer(one))][-MOST_SKIPPED:]
+    parts = request.values.get("skip", "", type=str)[:400].split(",")
+    return [number for part in parts if (number := parse_integer(part))][-MOST_SKIPPED:]
 
 
 @bp.post("/conversations/<code>/answer")
@@ -71,10 +74,10 @@ def answer(code: str) -> Any:
     """Save the user's answer to one statement and redirect to the next."""
     Form().validate()
     with begin_write() as at:
-        c = queries.conversation(code)
+        conversation = queries.conversation(code)
         number = parse_integer(request.form.get("statement", "")) or 0
-        actions.answer(get_actor(), c, number, request.form.get("answer", ""), at)
-    skipped = ",".join(str(n) for n in _skipped())
+        actions.answer(get_actor(), conversation, number, request.form.get("answer", ""), at)
+    skipped = ",".join(str(skipped_number) for skipped_number in _skipped())
     return redirect(url_for("viewpoints.answering", code=code, skip=skipped or None), 303)
 
 
@@ -91,15 +94,15 @@ def say(code: str) -> Any:
     """Add the submitted statement to a survey."""
     form = StatementForm()
 
-    def do(at: datetime) -> None:
+    def add_statement(at: datetime) -> None:
         """Add the submitted statement to the viewpoint survey."""
-        c = queries.conversation(code)
-        entry = resident(form.resident.data, c.place_id)
-        actions.say(get_actor(), c, form.text.data, at, entry=entry)
+        conversation = queries.conversation(code)
+        entry = resident(form.resident.data, conversation.place_id)
+        actions.say(get_actor(), conversation, form.text.data, at, entry=entry)
 
     return handle_form(
         form,
-        do,
+        add_statement,
         lambda refused: _saying_page(code, form, format_refusal_lines(refused)),
         url_for("viewpoints.conversation", code=code, _anchor="statements"),
         within=begin_write,
@@ -115,19 +118,19 @@ def _saying_page(code: str, form: StatementForm, extra: Any = ()) -> str:
     """Render the form for adding a statement; raises `Refused` unless the user is on the roll or a community
     worker.
     """
-    sheet, actor = queries.sheet(code), get_actor()
-    c = sheet.conversation
-    worker = is_worker(actor, c.path)
-    require(worker or actor.roll_entry(c.place_id) is not None, rules.NOT_LISTED)
+    page, actor = queries.sheet(code), get_actor()
+    conversation = page.conversation
+    worker = is_worker(actor, conversation.path)
+    require(worker or actor.roll_entry(conversation.place_id) is not None, rules.NOT_LISTED)
     return render_template(
         "deliberation/viewpoints/say.html",
-        sheet=sheet,
-        c=c,
-        state=standing(c, now()),
+        sheet=page,
+        c=conversation,
+        state=standing(conversation, now()),
         form=form,
         worker=worker,
-        listed=actor.roll_entry(c.place_id) is not None,
-        left=max(0, rules.OWN_STATEMENTS - queries.written_by(c.id, actor.id)),
+        listed=actor.roll_entry(conversation.place_id) is not None,
+        left=max(0, rules.OWN_STATEMENTS - queries.written_by(conversation.id, actor.id)),
         extra=list(extra),
     )
 
@@ -148,15 +151,15 @@ def counter_post(code: str) -> Any:
     """Save the answers that a community worker entered for a resident."""
     form = CounterForm()
 
-    def do(at: datetime) -> None:
+    def record_answers(at: datetime) -> None:
         """Record the selected answers on behalf of the resident named in the form."""
-        c = queries.conversation(code)
-        entry = proposals.entry_typed(form.resident.data, c.place_id)
-        actions.answer_for(get_actor(), c, entry, _ticked(), at)
+        conversation = queries.conversation(code)
+        entry = proposals.entry_typed(form.resident.data, conversation.place_id)
+        actions.answer_for(get_actor(), conversation, entry, _ticked(), at)
 
     return handle_form(
         form,
-        do,
+        record_answers,
         lambda refused: _counter_page(code, form, format_refusal_lines(refused)),
         url_for("viewpoints.counter", code=code, kept=1),
         within=begin_write,
@@ -171,15 +174,17 @@ def _ticked() -> dict[int, str]:
 
 def _counter_page(code: str, form: CounterForm, extra: Any = ()) -> str:
     """Render the assisted service form for entering a resident's answers; raises `Refused` without permission."""
-    sheet = queries.sheet(code)
-    c = sheet.conversation
-    require(may(get_actor(), "conversation.answer_for", c.place_id, c.path), NOT_ALLOWED)
+    page = queries.sheet(code)
+    conversation = page.conversation
+    require(
+        may(get_actor(), "conversation.answer_for", conversation.place_id, conversation.path), NOT_ALLOWED
+    )
     return render_template(
         "deliberation/viewpoints/counter.html",
-        sheet=sheet,
-        c=c,
-        state=standing(c, now()),
-        statements=queries.statements(c.id),
+        sheet=page,
+        c=conversation,
+        state=standing(conversation, now()),
+        statements=queries.statements(conversation.id),
         ticked=_ticked() if request.method == "POST" else {},
         kept=request.method != "POST" and "kept" in request.args,
         form=form,

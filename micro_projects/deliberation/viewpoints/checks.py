@@ -32,7 +32,7 @@ def counters() -> Iterator[Finding]:
     """Yield a finding for each statement whose counters differ from its stored answers, in open and closed surveys."""
     for table, state in ((Stance, "open"), (StanceKept, "closed")):
         answers = select(table.statement_id, table.value, func.count())
-        given = {
+        answer_counts = {
             row[:2]: row[2] for row in db.session.execute(answers.group_by(table.statement_id, table.value))
         }
         query = (
@@ -42,8 +42,8 @@ def counters() -> Iterator[Finding]:
             .where(Conversation.state == state, ~BEING_CUT)
         )
         for code, statement in db.session.execute(query):
-            counted = tuple(given.get((statement.id, value), 0) for value in (1, -1, 0))
-            if (statement.agree, statement.disagree, statement.passed) != counted:
+            expected = tuple(answer_counts.get((statement.id, value), 0) for value in (1, -1, 0))
+            if (statement.agree, statement.disagree, statement.passed) != expected:
                 yield Finding(CHECK, f"statement {statement.number} of {code} does not count its answers")
 
 
@@ -80,12 +80,12 @@ def results_again() -> Iterator[Finding]:
         .where(Conversation.state == "closed", ~BEING_CUT)
     )
     for row, code, version in db.session.execute(query).all():
-        answers, kept = group_queries.of_closed(row.conversation_id), results.read(row.content)
+        answers, stored = group_queries.of_closed(row.conversation_id), results.read(row.content)
         if row.version != version:
             yield Finding(CHECK, f"the result of {code} is not of its last answers")
-        elif tuple(answers.numbers) == kept.numbers:
-            again, _ = results.figure(answers.matrix, answers.numbers)
-            if results.kept(again) != row.content:
+        elif tuple(answers.numbers) == stored.numbers:
+            recomputed, _ = results.figure(answers.matrix, answers.numbers)
+            if results.kept(recomputed) != row.content:
                 yield Finding(CHECK, f"the groups of {code} do not come out again")
 
 

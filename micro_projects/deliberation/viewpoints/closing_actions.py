@@ -71,20 +71,20 @@ def _note_clusters(conversation_id: int, clusters: Mapping[int, int | None]) -> 
     skip unchanged rows.
     """
     for cluster in set(clusters.values()):
-        entries = [entry for entry, theirs in clusters.items() if theirs == cluster]
+        entries = [entry for entry, entry_cluster in clusters.items() if entry_cluster == cluster]
         for start in range(0, len(entries), _KEYS):
-            moved = update(Participant).where(
+            statement = update(Participant).where(
                 Participant.conversation_id == conversation_id,
                 Participant.entry_id.in_(entries[start : start + _KEYS]),
                 Participant.cluster.is_distinct_from(cluster),
             )
-            db.session.execute(moved.values(cluster=cluster), execution_options=_NO_ROWS)
+            db.session.execute(statement.values(cluster=cluster), execution_options=_NO_ROWS)
 
 
-def _keep(conversation_id: int, version: int, found: Result, now: datetime) -> None:
+def _keep(conversation_id: int, version: int, result: Result, now: datetime) -> None:
     """Store a conversation's opinion grouping, replacing the previous one."""
     row = db.session.get(OpinionResult, conversation_id)
-    content = results.kept(found)
+    content = results.kept(result)
     if row is None:
         db.session.add(
             OpinionResult(conversation_id=conversation_id, version=version, at=now, content=content)
@@ -115,18 +115,22 @@ def disclose_closed(conversation: Conversation, answers_hash: str, now: datetime
     """Publish a closed survey's aggregate result with `answers_hash`, the hash of its anonymised answers, and
     notify the person who opened it.
     """
-    found = results.read(db.session.get_one(OpinionResult, conversation.id).content)
+    result = results.read(db.session.get_one(OpinionResult, conversation.id).content)
     sentence = TOO_FEW if rules.missing(conversation.participants) else CLOSED
-    told = {"question": conversation.question, "participants": conversation.participants}
-    public = build_message(sentence, **told, **({"fewest": rules.FEWEST} if sentence == TOO_FEW else {}))
-    letter = public if sentence == TOO_FEW else build_message(ENDED, question=conversation.question)
-    inbox.send_notification([conversation.opened_by], letter, _url(conversation), now)
+    params = {"question": conversation.question, "participants": conversation.participants}
+    public_message = build_message(
+        sentence, **params, **({"fewest": rules.FEWEST} if sentence == TOO_FEW else {})
+    )
+    notification = (
+        public_message if sentence == TOO_FEW else build_message(ENDED, question=conversation.question)
+    )
+    inbox.send_notification([conversation.opened_by], notification, _url(conversation), now)
     disclose_about(
         conversation,
         "conversation.closed",
-        public,
+        public_message,
         at=now,
-        facts={"answers_hash": answers_hash, **_facts(conversation, found)},
+        facts={"answers_hash": answers_hash, **_facts(conversation, result)},
     )
 
 
@@ -148,28 +152,28 @@ def cut_some(conversation_id: int) -> bool:
 
     The answers are copied under random keys, in key order, and the rows that identify the people are deleted.
     """
-    linked = _linked(conversation_id)
-    if not linked:
+    answer_counts = _linked(conversation_id)
+    if not answer_counts:
         return False
-    entries = [*linked]
-    if sum(linked.values()) > AT_ONCE:
-        entries = SystemRandom().sample(entries, max(1, AT_ONCE // max(linked.values())))
+    entries = [*answer_counts]
+    if sum(answer_counts.values()) > AT_ONCE:
+        entries = SystemRandom().sample(entries, max(1, AT_ONCE // max(answer_counts.values())))
     keys = [
         {"conversation_id": conversation_id, "entry_id": entry, "key": os.urandom(16)} for entry in entries
     ]
     db.session.execute(update(Participant), keys)
-    here = (Participant.conversation_id == conversation_id) & Participant.key.is_not(None)
-    theirs = (Stance.conversation_id == conversation_id) & Stance.entry_id.in_(entries)
-    moved = (
+    batch_participants = (Participant.conversation_id == conversation_id) & Participant.key.is_not(None)
+    batch_stances = (Stance.conversation_id == conversation_id) & Stance.entry_id.in_(entries)
+    anonymised = (
         select(Participant.key, Stance.statement_id, Stance.conversation_id, Stance.value)
-        .join(Stance, theirs & (Stance.entry_id == Participant.entry_id))
-        .where(here)
+        .join(Stance, batch_stances & (Stance.entry_id == Participant.entry_id))
+        .where(batch_participants)
         .order_by(Participant.key, Stance.statement_id)
     )
     columns = ["key", "statement_id", "conversation_id", "value"]
-    db.session.execute(insert(StanceKept).from_select(columns, moved))
-    db.session.execute(delete(Stance).where(theirs), execution_options=_NO_ROWS)
-    db.session.execute(delete(Participant).where(here), execution_options=_NO_ROWS)
+    db.session.execute(insert(StanceKept).from_select(columns, anonymised))
+    db.session.execute(delete(Stance).where(batch_stances), execution_options=_NO_ROWS)
+    db.session.execute(delete(Participant).where(batch_participants), execution_options=_NO_ROWS)
     db.session.expire_all()
     return True
 
@@ -186,15 +190,15 @@ def commitment(conversation_id: int) -> str:
     return digest.hexdigest()
 
 
-def _facts(conversation: Conversation, found: Result) -> dict[str, object]:
+def _facts(conversation: Conversation, result: Result) -> dict[str, object]:
     """Return the public log facts for a conversation's statements and opinion groups."""
     return {
         "conversation": conversation.code,
         "participants": conversation.participants,
         "topic": conversation.question,
         "statements": [
-            {"statement": s.number, "text": own_parts.mark_user_text(s.text)}
-            for s in queries.statements(conversation.id)
+            {"statement": statement.number, "text": own_parts.mark_user_text(statement.text)}
+            for statement in queries.statements(conversation.id)
         ],
-        **results.published(found),
+        **results.published(result),
     }

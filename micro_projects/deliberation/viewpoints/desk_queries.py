@@ -17,7 +17,13 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if not actor.rolls:
         return []
     return [
-        DeskItem(ANSWER, "viewpoints.answering", {"code": c.code}, c.closes_at, {"question": c.question})
-        for c, took_part in queries.waiting_for([roll.entry_id for roll in actor.rolls], now)
+        DeskItem(
+            ANSWER,
+            "viewpoints.answering",
+            {"code": conversation.code},
+            conversation.closes_at,
+            {"question": conversation.question},
+        )
+        for conversation, took_part in queries.waiting_for([roll.entry_id for roll in actor.rolls], now)
         if not took_part
     ]

@@ -33,13 +33,13 @@ def find(due: Due) -> Found:
     conversation = int(due.key.partition(":")[0])
     version = group_queries.version(conversation)  # read first: later answers only make the job due again
     answers = group_queries.but_the_last(conversation, rules.MORE)
-    found, of = results.figure(answers.matrix, answers.numbers)
+    result, labels = results.figure(answers.matrix, answers.numbers)
     clusters = {
         int(entry): int(group) if group >= 0 else None
-        for entry, group in zip(answers.who, of, strict=True)
+        for entry, group in zip(answers.who, labels, strict=True)
         if isinstance(entry, int)
     }
-    return version, found, clusters
+    return version, result, clusters
 
 
 def keep(due: Due, now: datetime, found: Found) -> None:
@@ -72,14 +72,14 @@ def _find_last(due: Due) -> tuple[int, Result]:
     return group_queries.version(int(due.key)), find_last(due)
 
 
-def _close_unchanged(due: Due, now: datetime, read: tuple[int, Result]) -> None:
-    """Close the survey only if its answers and visible statements are unchanged since `read`; otherwise retry
+def _close_unchanged(due: Due, now: datetime, precomputed: tuple[int, Result]) -> None:
+    """Close the survey only if its answers and visible statements are unchanged since `precomputed`; otherwise retry
     later.
     """
-    version, found = read
+    version, result = precomputed
     require_due(version == group_queries.version(int(due.key)))
-    require_due(found.numbers == group_queries.numbers(int(due.key)))
-    close(due, now, found)
+    require_due(result.numbers == group_queries.numbers(int(due.key)))
+    close(due, now, result)
 
 
 def being_cut(now: datetime) -> Iterator[Due]:

@@ -25,7 +25,7 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
     if proposal.number is None or proposal.state in _QUIET:
         return Markup("")
     rows, conversation = argument_queries.on_page(proposal.id)
-    speaking = deliberation.may_speak(proposal.state)
+    may_speak = deliberation.may_speak(proposal.state)
     if not rows and conversation is None:
         return Markup("")
     return Markup(  # nosec B704 - a template of ours, escaped there
@@ -34,7 +34,7 @@ def part(proposal: Proposal, actor: Actor | None, now: datetime) -> Markup:
             p=proposal,
             sides=argument_queries.card(rows),
             words=rules.SIDES,
-            speaking=speaking,
+            speaking=may_speak,
             conversation=conversation,
             fewest=FEWEST,
         )
@@ -63,28 +63,30 @@ class Card(NamedTuple):
 def cards(ids: Sequence[int]) -> dict[int, Card]:
     """Return each proposal's argument card, keyed by id, in one query; implements the `get_argument_cards` hook."""
     rows = argument_queries.ranked(ids)
-    found = {}
-    for one in ids:
+    cards_by_proposal = {}
+    for proposal_id in ids:
         sides = {
             side.code: side
-            for side in argument_queries.card([row for row in rows if row.argument.proposal_id == one])
+            for side in argument_queries.card(
+                [row for row in rows if row.argument.proposal_id == proposal_id]
+            )
         }
         for_, against = sides["for"], sides["against"]
-        found[one] = Card(
+        cards_by_proposal[proposal_id] = Card(
             [_line(row) for row in for_.shown],
             [_line(row) for row in against.shown],
             len(for_.folded),
             len(against.folded),
         )
-    return found
+    return cards_by_proposal
 
 
 def _line(row: argument_queries.Shown) -> Line:
     """Build an argument's display line, omitting the counts when too few people have rated it."""
-    few = row.rank.agree + row.rank.disagree < FEWEST
+    too_few = row.rank.agree + row.rank.disagree < FEWEST
     return Line(
         row.argument.text,
         row.name,
-        None if few else row.rank.agree,
-        None if few else row.rank.disagree,
+        None if too_few else row.rank.agree,
+        None if too_few else row.rank.disagree,
     )

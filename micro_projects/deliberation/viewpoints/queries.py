@@ -62,13 +62,13 @@ class Sheet(NamedTuple):
 
 def sheet(code: str) -> Sheet:
     """Return the survey with this code and the related data for its page. Raises `Refused` (404) if there is none."""
-    of = get_alias(SubjectRow, "of")
+    proposal_subject = get_alias(SubjectRow, "of")
     query = (
-        select(Conversation, Place, Proposal.title, of.code, OpinionResult)
+        select(Conversation, Place, Proposal.title, proposal_subject.code, OpinionResult)
         .join(SubjectRow, SubjectRow.id == Conversation.id)
         .join(Place, Place.id == SubjectRow.place_id)
         .outerjoin(Proposal, Proposal.id == Conversation.proposal_id)
-        .outerjoin(of, of.id == Conversation.proposal_id)
+        .outerjoin(proposal_subject, proposal_subject.id == Conversation.proposal_id)
         .outerjoin(OpinionResult, OpinionResult.conversation_id == Conversation.id)
         .where(_by_code(code))
     )
@@ -170,8 +170,8 @@ def to_group(now: datetime) -> list[tuple[int, int, datetime | None]]:
     for row in db.session.execute(query):
         conversation: Conversation = row[0]
         last: OpinionResult | None = row[1]
-        shown = read(last.content).participants if last is not None else -rules.MORE
-        if conversation.participants - rules.MORE >= shown + rules.MORE:
+        grouped_count = read(last.content).participants if last is not None else -rules.MORE
+        if conversation.participants - rules.MORE >= grouped_count + rules.MORE:
             waiting.append((conversation.id, conversation.answers, last.at if last is not None else None))
     return waiting
 

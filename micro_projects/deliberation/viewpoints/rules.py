@@ -161,28 +161,28 @@ def next_statement(waiting: Iterable[Heard], skipped: Collection[int] = ()) -> H
     New statements come first, fewest answers first. Then comes the most informative (answer variance times the
     share that did not pass), then the lowest number. Skipped statements come last, in the order skipped.
     """
-    turn = {number: at for at, number in enumerate(skipped, 1)}
+    skip_order = {number: position for position, number in enumerate(skipped, 1)}
 
-    def key(one: Heard) -> tuple[int, int, float, int]:
+    def get_sort_key(tally: Heard) -> tuple[int, int, float, int]:
         """Return a statement's sort key: skipped ones last, then fewest answers, then most divisive."""
-        answers = one.agree + one.disagree + one.passed
+        answers = tally.agree + tally.disagree + tally.passed
         return (
-            turn.get(one.number, 0),
+            skip_order.get(tally.number, 0),
             min(answers, SEEN),
-            -_tells(one) if answers >= SEEN else 0.0,
-            one.number,
+            -_tells(tally) if answers >= SEEN else 0.0,
+            tally.number,
         )
 
-    return min(waiting, key=key, default=None)
+    return min(waiting, key=get_sort_key, default=None)
 
 
-def _tells(one: Heard) -> float:
+def _tells(tally: Heard) -> float:
     """Score how divisive a statement is: 1 for an even split with no passes, 0 if unanimous or unanswered."""
-    sided = one.agree + one.disagree
+    sided = tally.agree + tally.disagree
     if not sided:
         return 0.0
-    mean = (one.agree - one.disagree) / sided
-    return (1 - mean * mean) * sided / (sided + one.passed)
+    mean = (tally.agree - tally.disagree) / sided
+    return (1 - mean * mean) * sided / (sided + tally.passed)
 
 
 def missing(participants: int) -> int:

@@ -56,20 +56,20 @@ def opening_post(place: str) -> Any:
     """Open a viewpoint survey from the submitted form and redirect to it."""
     form, community = ConversationForm(), places.place(place)
 
-    def do(at: datetime) -> str:
+    def open_survey(at: datetime) -> str:
         """Open the viewpoint survey described in the form and return its code."""
-        about = proposals.by_code(form.proposal.data) if form.proposal.data else None
+        proposal = proposals.by_code(form.proposal.data) if form.proposal.data else None
         seeds = [seed for seed in (form.seeds.data or "").split("\n") if seed.strip()]
-        asked = (
+        fields = (
             form.question.data,
             form.about.data or "",
             period(form.opens_on.data, form.closes_on.data, at),
         )
-        return actions.open_conversation(get_actor(), community, *asked, seeds, at, proposal=about).code
+        return actions.open_conversation(get_actor(), community, *fields, seeds, at, proposal=proposal).code
 
     return handle_form(
         form,
-        do,
+        open_survey,
         lambda refused: _opening_page(place, form, format_refusal_lines(refused)),
         lambda code: url_for("viewpoints.conversation", code=code),
         within=begin_create,
@@ -94,28 +94,30 @@ def _opening_page(place: str, form: ConversationForm, extra: Any = ()) -> str:
 def conversation(code: str) -> Any:
     """Show a survey: its question, the user's progress and, once enough people have taken part, its result."""
     actor, sheet, at = get_actor_or_none(), queries.sheet(code), now()
-    c = sheet.conversation
-    found = sheet.read
-    known = results.shown(found) if found and not rules.missing(c.participants) else None
-    waiting = rules.MORE if c.state == "open" and not found else 0
-    statements = queries.statements(c.id)
-    entry = actor.roll_entry(c.place_id) if actor else None
+    survey = sheet.conversation
+    result = sheet.read
+    display = results.shown(result) if result and not rules.missing(survey.participants) else None
+    waiting = rules.MORE if survey.state == "open" and not result else 0
+    statements = queries.statements(survey.id)
+    entry = actor.roll_entry(survey.place_id) if actor else None
     return render_template(
         "deliberation/viewpoints/conversation.html",
         sheet=sheet,
-        c=c,
-        state=standing(c, at),
-        shown=known,
-        picture=picture(known.sizes) if known else None,
-        heads=[(_(name), "number") for name in NAMES[: len(known.sizes)]] if known else [],
+        c=survey,
+        state=standing(survey, at),
+        shown=display,
+        picture=picture(display.sizes) if display else None,
+        heads=[(_(name), "number") for name in NAMES[: len(display.sizes)]] if display else [],
         names=NAMES,
-        missing=rules.missing(c.participants - waiting),
+        missing=rules.missing(survey.participants - waiting),
         statements=statements,
-        text={s.number: s.text for s in statements},
-        tokens=conduct.load_moderation_status({"statement": [s.id for s in statements]}) if actor else {},
+        text={statement.number: statement.text for statement in statements},
+        tokens=conduct.load_moderation_status({"statement": [statement.id for statement in statements]})
+        if actor
+        else {},
         listed=entry is not None,
-        mine=queries.mine(c.id, entry) if entry is not None and c.state == "open" else None,
-        worker=may(actor, "conversation.answer_for", c.place_id, c.path),
+        mine=queries.mine(survey.id, entry) if entry is not None and survey.state == "open" else None,
+        worker=may(actor, "conversation.answer_for", survey.place_id, survey.path),
         fewest=rules.FEWEST + waiting,
         smallest=representing.FEWEST,
     )

@@ -39,13 +39,13 @@ def tell(by: Actor, notice: Notice, hung: Hung, what: str, now: datetime) -> Non
     require(what in rules.WHAT and hung.found is None, rules.NOT_HANGING)
     require(not seems_over(notice, now), DAYS_OWED)
     require(notice.ends_at is not None and now < notice.ends_at, rules.OVER)
-    waiting = queries.hints(hung.report.id)
+    pending_reports = queries.hints(hung.report.id)
     if may(by, "notice.look_down", notice.place_id, notice.path):
-        since = waiting[0].told_at if waiting else now
-        own = SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=since)
-        _found(by, notice, hung, own, now)
+        since = pending_reports[0].told_at if pending_reports else now
+        own_report = SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=since)
+        _found(by, notice, hung, own_report, now)
         return
-    require(all(one.told_by != by.id for one in waiting), rules.TOLD_ALREADY)
+    require(all(report.told_by != by.id for report in pending_reports), rules.TOLD_ALREADY)
     db.session.add(SheetDown(report_id=hung.report.id, what=what, told_by=by.id, told_at=now))
     journal.write_audit_entry(by, "notice.tell_down", _ref(notice), now, notice=notice.code)
     workers = {holder.person_id for holder in holders(notice.path, now, ("worker",))}
@@ -64,32 +64,37 @@ def look(by: Actor, notice: Notice, hung: Hung, down: bool, now: datetime) -> No
     pending.
     """
     permit(by, "notice.look_down", notice.place_id, notice.path)
-    waiting = queries.hints(hung.report.id)
-    require(waiting and hung.found is None, rules.NOTHING_TOLD)
+    pending_reports = queries.hints(hung.report.id)
+    require(pending_reports and hung.found is None, rules.NOTHING_TOLD)
     if down:
-        _found(by, notice, hung, waiting[0], now)
+        _found(by, notice, hung, pending_reports[0], now)
         return
-    for one in waiting:
-        one.seen_by, one.seen_at, one.found = by.id, now, False
+    for report in pending_reports:
+        report.seen_by, report.seen_at, report.found = by.id, now, False
     journal.write_audit_entry(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=False)
 
 
-def _found(by: Actor, notice: Notice, hung: Hung, first: SheetDown, now: datetime) -> None:
-    """Confirm the damage report `first`, close the other pending ones and publish that the copy is down."""
-    for one in (*queries.hints(hung.report.id), first):
-        one.seen_by, one.seen_at, one.found = by.id, now, one is first
-    db.session.add(first)
+def _found(by: Actor, notice: Notice, posted_copy: Hung, first_report: SheetDown, now: datetime) -> None:
+    """Confirm the damage report `first_report`, close the other pending ones and publish that the copy is down."""
+    for report in (*queries.hints(posted_copy.report.id), first_report):
+        report.seen_by, report.seen_at, report.found = by.id, now, report is first_report
+    db.session.add(first_report)
     db.session.flush()
-    board, since = hung.report.board, first.told_at
+    board, since = posted_copy.report.board, first_report.told_at
     disclose(
         "notice.down",
-        build_message(FOUND[first.what], notice=notice.code, board=board, since=since),
+        build_message(FOUND[first_report.what], notice=notice.code, board=board, since=since),
         place_id=notice.place_id,
         path=notice.path,
         at=now,
         ref=_ref(notice),
         code=notice.code,
-        facts={"board": board, "damage": first.what, "notice": notice.code, "since": since.isoformat()},
+        facts={
+            "board": board,
+            "damage": first_report.what,
+            "notice": notice.code,
+            "since": since.isoformat(),
+        },
     )
     journal.write_audit_entry(by, "notice.look_down", _ref(notice), now, notice=notice.code, down=True)
 

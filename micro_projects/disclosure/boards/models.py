@@ -9,7 +9,7 @@ from micro_projects.db.triggers import add_check_trigger, never_deleted
 from micro_projects.disclosure.boards.rules import WHAT
 from micro_projects.extensions import Base
 
-_WHAT = ", ".join(f"'{what}'" for what in WHAT)
+_WHAT = ", ".join(f"'{kind}'" for kind in WHAT)
 
 
 class SheetDown(Base):

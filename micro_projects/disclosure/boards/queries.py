@@ -54,8 +54,8 @@ def down_since(notice: Notice) -> datetime | None:
     """Return since when a notice has been on no board; None if it is posted now or never was."""
     if db.session.scalar(select(Notice.id).where(Notice.id == notice.id, hangs())) is not None:
         return None
-    fell = last_fell()
-    return db.session.scalar(select(fell.c.at).where(fell.c.notice_id == notice.id))
+    down_times = last_fell()
+    return db.session.scalar(select(down_times.c.at).where(down_times.c.notice_id == notice.id))
 
 
 class Hung(NamedTuple):

@@ -30,20 +30,22 @@ from micro_projects.web.preview import publish
 @allow("notice.tell_down")
 def down_form(code: str) -> Any:
     """Show the form for reporting a posted notice as missing or damaged."""
-    one = queries.notice(code)
-    return _page(one, _offered(TellDown(), down_queries.hung(one.id)))
+    notice = queries.notice(code)
+    return _page(notice, _offered(TellDown(), down_queries.hung(notice.id)))
 
 
 @bp.post("/notices/<code>/down")
 @allow("notice.tell_down")
 def tell_down(code: str) -> Any:
     """Handle a report that a posted notice is missing or damaged."""
-    one = queries.notice(code)
-    form = _offered(TellDown(), down_queries.hung(one.id))
+    notice = queries.notice(code)
+    form = _offered(TellDown(), down_queries.hung(notice.id))
     return handle_form(
         form,
-        lambda at: down_actions.tell(get_actor(), one, _nth(one, int(form.sheet.data)), form.what.data, at),
-        lambda refused: _page(one, form, refused),
+        lambda at: down_actions.tell(
+            get_actor(), notice, _nth(notice, int(form.sheet.data)), form.what.data, at
+        ),
+        lambda refused: _page(notice, form, refused),
         url_for("notices.notice", code=code),
         within=publish,
     )
@@ -54,11 +56,11 @@ def tell_down(code: str) -> Any:
 def look_down(code: str, nth: int, word: str) -> Any:
     """Record that a worker found the `nth` posted copy missing (`down`) or intact (`hangs`)."""
     with publish() as at:
-        one = queries.notice(code)
-        hung = _nth(one, nth)
-        if word == "hangs" and hung.hints:
-            require_unchanged(_hints(hung.report.id))
-        down_actions.look(get_actor(), one, hung, word == "down", at)
+        notice = queries.notice(code)
+        posted_copy = _nth(notice, nth)
+        if word == "hangs" and posted_copy.hints:
+            require_unchanged(_hints(posted_copy.report.id))
+        down_actions.look(get_actor(), notice, posted_copy, word == "down", at)
     return redirect(url_for("notices.notice", code=code), 303)
 
 
@@ -74,35 +76,37 @@ def _hints(report_id: int) -> str:
     """Return the ids of the pending damage reports on a posted notice as one string, to be hashed for detecting
     changes.
     """
-    return str([one.id for one in down_queries.hints(report_id)])
+    return str([report.id for report in down_queries.hints(report_id)])
 
 
-def _nth(one: Notice, nth: int) -> Hung:
+def _nth(notice: Notice, nth: int) -> Hung:
     """Return the `nth` posted copy of a notice, counting from 1. Raises `Refused` if there is none."""
-    every = down_queries.hung(one.id)
-    return require_found(every[nth - 1] if 0 < nth <= len(every) else None, down_rules.NOT_HANGING)
+    copies = down_queries.hung(notice.id)
+    return require_found(copies[nth - 1] if 0 < nth <= len(copies) else None, down_rules.NOT_HANGING)
 
 
-def _offered(form: TellDown, every: Any) -> TellDown:
-    """Fill the form for reporting a damaged printed notice with the copies in `every` that are still posted and the
+def _offered(form: TellDown, copies: Any) -> TellDown:
+    """Fill the form for reporting a damaged printed notice with the copies in `copies` that are still posted and the
     damage types, and return it.
     """
     form.sheet.choices = [
-        SelectChoice(str(nth), hung.report.board) for nth, hung in enumerate(every, 1) if hung.found is None
+        SelectChoice(str(nth), posted_copy.report.board)
+        for nth, posted_copy in enumerate(copies, 1)
+        if posted_copy.found is None
     ]
-    form.what.choices = [SelectChoice(key, _(word)) for key, word in down_rules.WHAT.items()]
+    form.what.choices = [SelectChoice(key, _(label)) for key, label in down_rules.WHAT.items()]
     if len(form.sheet.choices) == 1 and not form.sheet.data:
         form.sheet.data = form.sheet.choices[0].value
     return form
 
 
-def _page(one: Notice, form: TellDown, refused: Refused | None = None) -> str:
+def _page(notice: Notice, form: TellDown, refused: Refused | None = None) -> str:
     """Render the form for reporting a missing or damaged notice, with any error."""
     return render_template(
         "disclosure/down.html",
-        notice=one,
+        notice=notice,
         form=form,
-        title=showing.title(one),
-        works=may(get_actor(), "notice.look_down", one.place_id, one.path),
+        title=showing.title(notice),
+        works=may(get_actor(), "notice.look_down", notice.place_id, notice.path),
         extra=format_refusal_lines(refused),
     )

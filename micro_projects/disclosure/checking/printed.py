@@ -72,8 +72,8 @@ def script() -> str:
     our modules.
     """
     vendored = (TOP / "static" / "vendor" / ED25519).read_text(encoding="utf-8")
-    kept = _EXPORTED.sub(r"return {\1};", _STATIC.sub("", vendored))
-    pieces = [f"const ed25519 = (() => {{\n{kept}}})();\n"]
+    library = _EXPORTED.sub(r"return {\1};", _STATIC.sub("", vendored))
+    pieces = [f"const ed25519 = (() => {{\n{library}}})();\n"]
     for name in MODULES:
         text = (TOP / "static" / "js" / "checking" / f"{name}.js").read_text(encoding="utf-8")
         pieces.append(f"\n// ---- {name} ----\n" + _EXPORT.sub("", _IMPORT.sub("", text)))

@@ -37,10 +37,10 @@ def redactions_of(entry: LogEntry, log: str) -> dict[str, At]:
         )
         .order_by(LogEntry.log_id, LogEntry.index)
     )
-    named: dict[str, At] = {}
+    positions: dict[str, At] = {}
     for code, index, body in db.session.execute(query):
         facts = json.loads(body or b"{}")
         if facts.get("index") == entry.index and facts.get("log", code) == log:
             for part in facts["parts"]:
-                named[part] = At(code, index)
-    return named
+                positions[part] = At(code, index)
+    return positions

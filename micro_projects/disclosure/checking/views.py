@@ -39,8 +39,8 @@ def withheld(log: str, index: int) -> Any:
     """Return JSON that maps each redacted content part of a log entry to the log entry recording its redaction, for
     clients to verify.
     """
-    named = check_queries.redactions_of(page_queries.leaf(log, index).entry, log)
-    parts = {name: {"log": at.log, "index": at.number} for name, at in named.items()}
+    positions = check_queries.redactions_of(page_queries.leaf(log, index).entry, log)
+    parts = {name: {"log": position.log, "index": position.number} for name, position in positions.items()}
     return _readable(jsonify(log=log, index=index, parts=parts))
 
 
@@ -53,13 +53,13 @@ def witnesses(log: str) -> Any:
     return _readable(Response(lines, mimetype="text/plain"))
 
 
-def _readable(answer: Response) -> Response:
+def _readable(response: Response) -> Response:
     """Add CORS and ETag revalidation headers to the response and return it."""
-    answer.headers["Access-Control-Allow-Origin"] = "*"
-    answer.headers["Cache-Control"] = "public, no-cache"
-    answer.add_etag()
-    answer.make_conditional(request)
-    return answer
+    response.headers["Access-Control-Allow-Origin"] = "*"
+    response.headers["Cache-Control"] = "public, no-cache"
+    response.add_etag()
+    response.make_conditional(request)
+    return response
 
 
 @bp.get("/check.js")
@@ -68,10 +68,10 @@ def check_script() -> Any:
     """Serve the JavaScript that verifies public log entries in the browser, identical to the copy inlined in
     `check.html`.
     """
-    answer = Response(checking.script(), mimetype="text/javascript")
+    response = Response(checking.script(), mimetype="text/javascript")
     if request.args.get("v") == checking.script_hash():
-        answer.headers["Cache-Control"] = "public, max-age=31536000, immutable"
-    return answer
+        response.headers["Cache-Control"] = "public, max-age=31536000, immutable"
+    return response
 
 
 @bp.get("/check.html")
@@ -80,9 +80,9 @@ def check_file() -> Any:
     """Serve `check.html`, the standalone page for verifying public log entries, matching the hash shown on printed
     notices.
     """
-    answer = Response(checking.page_bytes(), mimetype="text/html")
-    answer.headers["Content-Security-Policy"] = f"{checking.policy()}; frame-ancestors 'none'"
-    answer.headers["Cache-Control"] = "public, no-cache"
-    answer.set_etag(checking.page_hash())
-    answer.make_conditional(request)
-    return answer
+    response = Response(checking.page_bytes(), mimetype="text/html")
+    response.headers["Content-Security-Policy"] = f"{checking.policy()}; frame-ancestors 'none'"
+    response.headers["Cache-Control"] = "public, no-cache"
+    response.set_etag(checking.page_hash())
+    response.make_conditional(request)
+    return response

@@ -21,9 +21,9 @@ class OwnPart(str):
         """Create a string marked to be stored in a log entry as a separately redactable part; `about` (`person` or
         `said`) prefixes the part's name.
         """
-        made = super().__new__(cls, text)
-        made.about = about
-        return made
+        instance = super().__new__(cls, text)
+        instance.about = about
+        return instance
 
 
 def mark_person_name(name: str) -> str:
@@ -46,7 +46,7 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
     parts: dict[str, str] = {}
     counts: dict[str, int] = {}
 
-    def walk(value: Any) -> Any:
+    def replace_with_references(value: Any) -> Any:
         """Return a copy of `value` with each redactable string replaced by a reference, collecting its text in
         `parts`.
         """
@@ -58,13 +58,13 @@ def take_apart(facts: Mapping[str, Any]) -> tuple[dict[str, Any], dict[str, str]
             parts[name] = str(value)
             return {"part": name}
         if isinstance(value, Mapping):
-            return {key: walk(value[key]) for key in sorted(value)}
+            return {key: replace_with_references(value[key]) for key in sorted(value)}
         if isinstance(value, list | tuple):
             plain = {*map(type, value)} == {str}  # fast path: a list may hold tens of thousands of codes
-            return list(value) if plain else [walk(item) for item in value]
+            return list(value) if plain else [replace_with_references(item) for item in value]
         return value
 
-    return walk(facts), parts
+    return replace_with_references(facts), parts
 
 
 class Withheld(str):
@@ -101,6 +101,6 @@ def whole_facts(parts: Mapping[str, bytes]) -> dict[str, Any]:
     """Return an entry's facts with names and user text filled in from its parts. Redacted values are empty."""
     if "facts" not in parts:
         return {}
-    own = {name: body.decode() for name, body in parts.items() if name.startswith(("said-", "person-"))}
-    whole: dict[str, Any] = put_together(json.loads(parts["facts"]), own)
-    return whole
+    texts = {name: body.decode() for name, body in parts.items() if name.startswith(("said-", "person-"))}
+    facts: dict[str, Any] = put_together(json.loads(parts["facts"]), texts)
+    return facts

@@ -38,13 +38,13 @@ def part_name(name: str) -> str:
     """Return the translated display name of a log entry's content part, such as `photo-2`, or `name` itself if it
     has none.
     """
-    found = _NUMBER.fullmatch(name)
-    if found and found[1] in NUMBERED:
-        return str(_(NUMBERED[found[1]], n=found[2]))
+    match = _NUMBER.fullmatch(name)
+    if match and match[1] in NUMBERED:
+        return str(_(NUMBERED[match[1]], n=match[2]))
     return str(_(NAMES[name])) if name in NAMES else name
 
 
 def in_order(name: str) -> tuple[str, int]:
     """Return a natural sort key for a part name, so that `photo-2` comes before `photo-10`."""
-    found = _NUMBER.fullmatch(name)
-    return (found[1], int(found[2])) if found else (name, 0)
+    match = _NUMBER.fullmatch(name)
+    return (match[1], int(match[2])) if match else (name, 0)

@@ -97,12 +97,12 @@ def _number(key: str, value: int) -> str:
     return f"{value / 10:.1f}" if key in TENTHS else str(value)
 
 
-def _written(key: str, value: str, at: Where) -> FormattedFact:
+def _written(key: str, value: str, context: Where) -> FormattedFact:
     """Format a string fact as a redaction placeholder, label, prose, hash, code, time or date."""
     if isinstance(value, Withheld):
         return FormattedFact(_("（已依法遮盖）"))
-    if word := disclosure_codes.word(key, value, at.kind):
-        return FormattedFact(_(word))
+    if code_label := disclosure_codes.word(key, value, context.kind):
+        return FormattedFact(_(code_label))
     if key == "subject" and ":" in value:
         kind, _colon, code = value.partition(":")
         return FormattedFact(f"{_(SUBJECTS.get(kind, kind))} {code}")

@@ -90,9 +90,9 @@ def block(
             continue
         # show a proposal's text inline rather than as a nested block
         if key == "text" and isinstance(value, dict):
-            words = block(value, at=at.under(key))
-            lines += words.lines
-            prose += words.prose
+            text_block = block(value, at=at.under(key))
+            lines += text_block.lines
+            prose += text_block.prose
         elif isinstance(value, dict):
             inner.append(_named(key, value, at))
         elif isinstance(value, list) and all(isinstance(row, dict) for row in value):
@@ -100,8 +100,8 @@ def block(
         elif isinstance(value, list):
             lines.append((label(key, at), FormattedFact((_begun if short else _flat)(key, value, at))))
         else:
-            one = format_fact(key, value, at)
-            (prose if one.kind == "prose" else lines).append((label(key, at), one))
+            fact = format_fact(key, value, at)
+            (prose if fact.kind == "prose" else lines).append((label(key, at), fact))
     return Block(title, lines, prose, tables, inner, _versions_of(facts))
 
 
@@ -119,10 +119,10 @@ def _days(facts: Mapping[str, Any]) -> Table | None:
     rows = [
         [
             FormattedFact(_own_key("days", on, NOWHERE)),
-            _of_map("days", works, NOWHERE),
+            _of_map("days", is_working_day, NOWHERE),
             _cell("name", names.get(on), NOWHERE),
         ]
-        for on, works in sorted(days.items())
+        for on, is_working_day in sorted(days.items())
     ]
     columns = [(_("日期"), "text"), (_("上班还是放假"), "text"), (_("因为"), "text")]
     return Table(_("放假和调休上班的日子"), columns, rows)
@@ -134,12 +134,12 @@ def with_titles(facts: Mapping[str, Any]) -> dict[str, Any]:
     The log stores only codes and text hashes, so titles are looked up by code (None if unknown); a row's own title
     is kept. The copy is unchanged if `projects` is not a list of dicts with codes or no title lookup is registered.
     """
-    listed = facts.get("projects")
-    rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
+    projects = facts.get("projects")
+    rows = [row for row in projects if isinstance(row, dict)] if isinstance(projects, list) else []
     codes = [row["code"] for row in rows if isinstance(row.get("code"), str)]
     if (
         not codes
-        or len(rows) != len(listed or ())
+        or len(rows) != len(projects or ())
         or not disclosure_hooks.get_proposal_titles.is_implemented()
     ):
         return dict(facts)
@@ -170,11 +170,11 @@ FIRST = (
 LAST = ("version", "text_hash", "frozen_hash", "pack_hash", "population", "log_root", "seed", "public_key")
 
 
-def _order(key: str, at: Where) -> tuple[int, str]:
+def _order(key: str, context: Where) -> tuple[int, str]:
     """Return the sort key that orders a log entry's fact for display: the column order set for the entry kind or
-    parent key in `at`, then common keys, the rest alphabetically, and hashes last.
+    parent key in `context`, then common keys, the rest alphabetically, and hashes last.
     """
-    columns = COLUMNS.get(at.named, ())
+    columns = COLUMNS.get(context.named, ())
     if key in columns:
         return columns.index(key) - len(columns), key
     if key in FIRST:
@@ -182,60 +182,67 @@ def _order(key: str, at: Where) -> tuple[int, str]:
     return len(FIRST) + 1 + (LAST.index(key) + 1 if key in LAST else 0), key
 
 
-def _flat(key: str, value: Any, at: Where) -> str:
+def _flat(key: str, value: Any, context: Where) -> str:
     """Format a value, including nested lists and dicts, as one line of text."""
     if isinstance(value, list):
-        return str(_("、").join(_flat(key, v, at) for v in value))
+        return str(_("、").join(_flat(key, item, context) for item in value))
     if isinstance(value, dict):
-        return str(_("、").join(f"{label(k)} {_flat(k, v, at)}" for k, v in value.items()))
-    return format_fact(key, value, at).text
+        return str(
+            _("、").join(f"{label(name)} {_flat(name, item, context)}" for name, item in value.items())
+        )
+    return format_fact(key, value, context).text
 
 
-def _begun(key: str, values: list[Any], at: Where) -> str:
+def _begun(key: str, values: list[Any], context: Where) -> str:
     """Format a list from a log entry's facts on one line, giving only its first items and its length if it is very
     long.
     """
     if len(values) <= LONG:
-        return _flat(key, values, at)
-    first = _flat(key, values[:BEGINNING], at)
+        return _flat(key, values, context)
+    first = _flat(key, values[:BEGINNING], context)
     return str(
         _("%(first)s……共%(n)d个，全部在这条公开记录的数据格式（JSON）里。", first=first, n=len(values))
     )
 
 
-def _named(key: str, value: Mapping[str, Any], at: Where) -> Block:
+def _named(key: str, value: Mapping[str, Any], context: Where) -> Block:
     """Format the dict nested under `key` in a log entry's facts as a titled block for display."""
     if key in MAPS or key in BOOLEANS:
-        lines = [(_own_key(key, k, at), _of_map(key, v, at)) for k, v in sorted(value.items())]
+        lines = [
+            (_own_key(key, name, context), _of_map(key, item, context))
+            for name, item in sorted(value.items())
+        ]
         return Block(label(key), lines)
     if key in disclosure_codes:  # keyed by random draw codes: show what each represents
-        return Block(label(key), [(k, format_fact(key, v, at)) for k, v in sorted(value.items())])
-    return block(value, label(key), at=at.under(key))
+        return Block(
+            label(key), [(name, format_fact(key, item, context)) for name, item in sorted(value.items())]
+        )
+    return block(value, label(key), at=context.under(key))
 
 
-def _own_key(key: str, own: str, at: Where) -> str:
-    """Return the display label of `own`, a date or code that is a key of the dict under `key` in a log entry's
+def _own_key(key: str, map_key: str, context: Where) -> str:
+    """Return the display label of `map_key`, a date or code that is a key of the dict under `key` in a log entry's
     facts.
     """
-    if DATE.fullmatch(own):
-        return day(datetime.fromisoformat(own).date())
-    return str(_(disclosure_codes.word(MAPS[key], own, at.kind) or own))
+    if DATE.fullmatch(map_key):
+        return day(datetime.fromisoformat(map_key).date())
+    return str(_(disclosure_codes.word(MAPS[key], map_key, context.kind) or map_key))
 
 
-def _of_map(key: str, value: Any, at: Where) -> FormattedFact:
+def _of_map(key: str, value: Any, context: Where) -> FormattedFact:
     """Format for display one value of a dict in a log entry's facts.
 
     The dict's own name, `key`, decides whether it is money or a labelled boolean.
     """
     if isinstance(value, bool) and key in BOOLEANS:
         return FormattedFact(_(BOOLEANS[key][0 if value else 1]))
-    return format_fact("fen" if key in MONEY else key, value, at)
+    return format_fact("fen" if key in MONEY else key, value, context)
 
 
 def _listed(
     key: str,
     rows: Sequence[Mapping[str, Any]],
-    at: Where,
+    context: Where,
     tables: list[Table],
     inner: list[Block],
     short: bool,
@@ -243,26 +250,31 @@ def _listed(
     """Format a list of dicts from a log entry's facts: append one table to `tables` if they are flat, otherwise one
     block per dict to `inner`.
     """
-    if all(not isinstance(v, dict | list) for row in rows for v in row.values()):
-        tables.append(table(key, rows, at))
+    if all(not isinstance(item, dict | list) for row in rows for item in row.values()):
+        tables.append(table(key, rows, context))
         return
-    named = frozenset({"title", "proposal"}) if all(heading(row) for row in rows) else frozenset[str]()
-    there = at.under(key)
+    heading_keys = frozenset({"title", "proposal"}) if all(heading(row) for row in rows) else frozenset[str]()
+    row_context = context.under(key)
     inner += [
-        block(row, heading(row) or f"{label(key)} {n}", named, there, short=short)
+        block(row, heading(row) or f"{label(key)} {n}", heading_keys, row_context, short=short)
         for n, row in enumerate(rows, 1)
     ]
 
 
 def table(key: str, rows: Sequence[Mapping[str, Any]], at: Where = NOWHERE) -> Table:
     """Build a table from dicts of scalar values, with a column for each key that has a value in any row."""
-    there = at.under(key)
+    row_context = at.under(key)
     keys = sorted(
-        {k for row in rows for k, v in row.items() if v is not None}, key=lambda k: _order(k, there)
+        {column for row in rows for column, value in row.items() if value is not None},
+        key=lambda column: _order(column, row_context),
     )
-    kinds = ["money" if k in MONEY else "number" if _counts(k, rows) else "text" for k in keys]
-    cells = [[_cell(k, row.get(k), there) for k in keys] for row in rows]
-    return Table(label(key), [(label(k, there), kind) for k, kind in zip(keys, kinds, strict=True)], cells)
+    kinds = ["money" if column in MONEY else "number" if _counts(column, rows) else "text" for column in keys]
+    cells = [[_cell(column, row.get(column), row_context) for column in keys] for row in rows]
+    return Table(
+        label(key),
+        [(label(column, row_context), kind) for column, kind in zip(keys, kinds, strict=True)],
+        cells,
+    )
 
 
 def _counts(key: str, rows: Sequence[Mapping[str, Any]]) -> bool:
@@ -271,21 +283,21 @@ def _counts(key: str, rows: Sequence[Mapping[str, Any]]) -> bool:
     return bool(values) and all(type(value) is int for value in values)
 
 
-def _cell(key: str, value: Any, at: Where = NOWHERE) -> FormattedFact | None:
+def _cell(key: str, value: Any, context: Where = NOWHERE) -> FormattedFact | None:
     """Format a table cell, or return None if the value is empty."""
-    return None if _nothing(value) else format_fact(key, value, at)
+    return None if _nothing(value) else format_fact(key, value, context)
 
 
 def overview(facts: Mapping[str, Any]) -> Table | None:
     """Return a summary table of a notice's proposals for its page and printout, or None if it lists none."""
-    listed = facts.get("proposals")
-    rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
+    proposals = facts.get("proposals")
+    rows = [row for row in proposals if isinstance(row, dict)] if isinstance(proposals, list) else []
     if not rows:
         return None
     lines = [_glance(row) for row in rows]
-    used = [n for n in range(len(_COLUMNS)) if any(line[n] for line in lines)]
-    columns = [(_(_COLUMNS[n][0]), _COLUMNS[n][1]) for n in used]
-    return Table(_("各提案一览"), columns, [[line[n] for n in used] for line in lines])
+    used_columns = [column for column in range(len(_COLUMNS)) if any(line[column] for line in lines)]
+    columns = [(_(_COLUMNS[column][0]), _COLUMNS[column][1]) for column in used_columns]
+    return Table(_("各提案一览"), columns, [[line[column] for column in used_columns] for line in lines])
 
 
 _COLUMNS = (
@@ -304,12 +316,12 @@ def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
     """
     text = row["text"] if isinstance(row.get("text"), dict) else {}
     amount = row.get("price") or row.get("estimate") or text.get("estimate") or None
-    why = _("：").join(format_fact(k, row[k]).text for k in ("ground", "reason") if row.get(k))
+    reason = _("：").join(format_fact(name, row[name]).text for name in ("ground", "reason") if row.get(name))
     return [
         FormattedFact(str(row.get("title") or text.get("title") or row.get("proposal") or "—")),
         _cell("proposal", row.get("proposal")),
         _cell("outcome", row.get("outcome")),
-        FormattedFact(why) if why else None,
+        FormattedFact(reason) if reason else None,
         FormattedFact(str(Money(amount)), "money") if type(amount) is int else None,
         _votes(row.get("vote")),
     ]
@@ -317,10 +329,15 @@ def _glance(row: Mapping[str, Any]) -> list[FormattedFact | None]:
 
 def _votes(vote: Any) -> FormattedFact | None:
     """Format a council vote's yes, no and abstain counts, or return None if they are missing."""
-    if not isinstance(vote, dict) or not all(isinstance(vote.get(k), int) for k in ("yes", "no", "abstain")):
+    if not isinstance(vote, dict) or not all(
+        isinstance(vote.get(choice), int) for choice in ("yes", "no", "abstain")
+    ):
         return None
     return FormattedFact(
-        _("赞成%(yes)d、反对%(no)d、弃权%(abstain)d", **{k: vote[k] for k in ("yes", "no", "abstain")})
+        _(
+            "赞成%(yes)d、反对%(no)d、弃权%(abstain)d",
+            **{choice: vote[choice] for choice in ("yes", "no", "abstain")},
+        )
     )
 
 

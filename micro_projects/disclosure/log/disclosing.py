@@ -108,7 +108,7 @@ def disclose(
         and ref.kind in ("cycle", "round")
     ):
         sentence = name_batch(find_batch(code), sentence)  # it names the year, but concerns one batch
-    one = WouldPublish(
+    publication = WouldPublish(
         kind,
         sentence,
         facts or {},
@@ -117,10 +117,10 @@ def disclose(
         f"{ref.kind}:{code}" if ref and code else None,
         *(reason_code, supersedes, at),
     )
-    preview.note(one)
-    salted = _salted(sentence, one.facts, one.attachments)
-    manifest = _manifest(salted)
-    entry = _entry(one, content := hashlib.sha256(manifest).digest())
+    preview.note(publication)
+    salted_parts = _salted(sentence, publication.facts, publication.attachments)
+    manifest = _manifest(salted_parts)
+    entry = _entry(publication, content := hashlib.sha256(manifest).digest())
     row = LogEntry(
         entry=entry,
         leaf=merkle.leaf_hash(entry),
@@ -137,27 +137,27 @@ def disclose(
         sentence_facts=canonical.dump(sentence.kept()).decode(),
         supersedes=supersedes,
     )
-    _write(row, salted)
+    _write(row, salted_parts)
     if ref is not None:  # notify the subject's followers
-        entered = Sentence(sentence.msgid, sentence.facts, f"{row.log_id}-{row.index}")
-        disclosure_hooks.entry_disclosed.emit(ref.kind, ref, kind, entered, at)
+        linked_message = Sentence(sentence.msgid, sentence.facts, f"{row.log_id}-{row.index}")
+        disclosure_hooks.entry_disclosed.emit(ref.kind, ref, kind, linked_message, at)
     return row
 
 
 def _place_code(place_id: int) -> str:
     """Return an area's code, cached while log writes are batched."""
-    known = run.places if (run := _run.get()) is not None else {}
-    if place_id not in known:
-        known[place_id] = db.session.scalars(*_code_of(place_id)).one()
-    return known[place_id]
+    cache = run.places if (run := _run.get()) is not None else {}
+    if place_id not in cache:
+        cache[place_id] = db.session.scalars(*_code_of(place_id)).one()
+    return cache[place_id]
 
 
 def _outage_before(at: datetime) -> Outage | None:
     """Return the significant outage in the day before `at`, or None; cached while log writes are batched."""
-    known = run.outages if (run := _run.get()) is not None else {}
-    if at not in known:
-        known[at] = lateness.outage_before(at)
-    return known[at]
+    cache = run.outages if (run := _run.get()) is not None else {}
+    if at not in cache:
+        cache[at] = lateness.outage_before(at)
+    return cache[at]
 
 
 @built_once
@@ -166,29 +166,29 @@ def _code_of(place_id: int) -> Select[str]:
     return select(Place.code).where(Place.id == place_id)
 
 
-def _write(row: LogEntry, salted: Salted) -> None:
+def _write(row: LogEntry, salted_parts: Salted) -> None:
     """Append an entry and its parts to the log, or to the current batch if there is one."""
     if (run := _run.get()) is not None:
-        run.put(row, salted)
+        run.put(row, salted_parts)
         if row.kind.startswith("notice."):  # the notice row is about to reference this entry
             run.store()
         return
     append(current_log(), row)
-    parts = [(row.log_id, row.index, name, *part) for name, part in salted.items()]
+    parts = [(row.log_id, row.index, name, *part) for name, part in salted_parts.items()]
     bulk.insert_rows(ContentPart, "log_id index name media salt body", parts)
 
 
-def _entry(one: WouldPublish, content: bytes) -> bytes:
+def _entry(publication: WouldPublish, content_hash: bytes) -> bytes:
     """Return the entry's canonical JSON, which is hashed as the Merkle leaf."""
     return canonical.dump_entry(
         {
-            "content": f"sha256:{content.hex()}",
-            "issued_at": one.at.isoformat(timespec="seconds"),
-            "kind": one.kind,
-            "place": one.place,
-            "reason_code": one.reason_code,
-            "subject": one.subject,
-            "supersedes": one.supersedes,
+            "content": f"sha256:{content_hash.hex()}",
+            "issued_at": publication.at.isoformat(timespec="seconds"),
+            "kind": publication.kind,
+            "place": publication.place,
+            "reason_code": publication.reason_code,
+            "subject": publication.subject,
+            "supersedes": publication.supersedes,
             "v": VERSION,
         }
     )
@@ -202,21 +202,21 @@ def _salted(
     sentence: Sentence, facts: Mapping[str, Any], attachments: Mapping[str, tuple[str, bytes]]
 ) -> Salted:
     """Split an entry's summary, facts, marked texts and attachments into parts, each with a new random salt."""
-    plain, own = own_parts.take_apart(facts)
+    plain, redactable_texts = own_parts.take_apart(facts)
     parts = {
         "text": ("text/plain", sentence.chinese().encode()),
         "facts": ("application/json", canonical.dump(plain)),
-        **{name: ("text/plain", text.encode()) for name, text in own.items()},
+        **{name: ("text/plain", text.encode()) for name, text in redactable_texts.items()},
         **attachments,
     }
     return {name: (media, os.urandom(32), body) for name, (media, body) in parts.items()}
 
 
-def _manifest(salted: Salted) -> bytes:
+def _manifest(salted_parts: Salted) -> bytes:
     """Return the canonical JSON manifest that lists each part's name, media type, size and salted hash."""
     parts: list[canonical.Value] = [
         {"hash": part_hash(salt, body).hex(), "media": media, "name": name, "size": len(body)}
-        for name, (media, salt, body) in sorted(salted.items())
+        for name, (media, salt, body) in sorted(salted_parts.items())
     ]
     return canonical.dump({"parts": parts, "v": VERSION})
 
@@ -268,12 +268,12 @@ def _grown(log_id: int) -> ReturningUpdate[int]:
 def reader(log_id: int) -> merkle.Read:
     """Return a function that reads a stored Merkle node of the log by level and index."""
 
-    def read(level: int, index: int) -> bytes:
+    def read_node(level: int, index: int) -> bytes:
         """Return the stored hash of the Merkle node at this level and index."""
         stored: bytes = db.session.scalars(*_node(log_id, level, index)).one()
         return stored
 
-    return read
+    return read_node
 
 
 @built_once

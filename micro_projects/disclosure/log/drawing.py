@@ -62,14 +62,14 @@ def begin(by: Actor, lots: Sequence[Lot], now: datetime) -> None:
     """Rank and publish as many of these random draws as fit in one short transaction, leaving the rest to the
     scheduler.
     """
-    sizes = _sizes([lot.id for lot in lots])
+    sizes = _sizes([draw.id for draw in lots])
     space = AT_ONCE
-    for lot in lots:
-        space -= max(LEAST, sizes.get(lot.id, AT_ONCE + 1))  # a large draw has no `LotPlace` rows yet
+    for draw in lots:
+        space -= max(LEAST, sizes.get(draw.id, AT_ONCE + 1))  # a large draw has no `LotPlace` rows yet
         if space >= 0:
-            drawn = ordered(lot)
-            _rank(lot, drawn, 0, len(drawn.members))
-            _finish(by, lot, drawn, now)
+            result = ordered(draw)
+            _rank(draw, result, 0, len(result.members))
+            _finish(by, draw, result, now)
 
 
 def ordered(lot: Lot) -> Ordered:
@@ -80,57 +80,59 @@ def ordered(lot: Lot) -> Ordered:
     assert lot.number is not None
     unwritten = population.waiting(lot.id)
     codes = unwritten or population.of_lot(lot.id)
-    drawn = draws.draw(codes, lot.log_root, lot.number)
-    members = Members(map(codes.__getitem__, drawn.order))
-    members.codes = drawn.order
-    return Ordered(drawn, members, bool(unwritten))
+    result = draws.draw(codes, lot.log_root, lot.number)
+    members = Members(map(codes.__getitem__, result.order))
+    members.codes = result.order
+    return Ordered(result, members, bool(unwritten))
 
 
-def _sizes(ids: Sequence[int]) -> dict[int, int]:
+def _sizes(draw_ids: Sequence[int]) -> dict[int, int]:
     """Return the number of stored entrants (`LotPlace` rows) of each random draw that has any, by draw id."""
-    query = select(LotPlace.lot_id, func.count()).where(LotPlace.lot_id.in_(ids)).group_by(LotPlace.lot_id)
+    query = (
+        select(LotPlace.lot_id, func.count()).where(LotPlace.lot_id.in_(draw_ids)).group_by(LotPlace.lot_id)
+    )
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
-def _rank(lot: Lot, drawn: Ordered, start: int, end: int) -> None:
+def _rank(draw: Lot, result: Ordered, start: int, end: int) -> None:
     """Store the ranks of the entrants at positions `start` to `end` in the drawn order."""
-    ranks = list(enumerate(drawn.draw.order[start:end], start + 1))
-    if drawn.unwritten:
-        rows = sorted((lot.id, code, drawn.members[at - 1], at) for at, code in ranks)
+    ranks = list(enumerate(result.draw.order[start:end], start + 1))
+    if result.unwritten:
+        rows = sorted((draw.id, code, result.members[rank - 1], rank) for rank, code in ranks)
         bulk.insert_rows(LotPlace, "lot_id code member_id rank", rows)
     else:
         db.session.connection().execute(
-            _RANK, [{"lot": lot.id, "place": code, "at": at} for at, code in ranks]
+            _RANK, [{"lot": draw.id, "place": code, "at": rank} for rank, code in ranks]
         )
 
 
-def _finish(by: Actor, lot: Lot, whole: Ordered, now: datetime) -> None:
+def _finish(by: Actor, draw: Lot, result: Ordered, now: datetime) -> None:
     """Mark a fully ranked draw as complete, publish its order and emit `lot_drawn`."""
-    drawn = whole.draw
-    lot.seed, lot.drawn_at = drawn.seed, now
-    subject = db.session.get_one(SubjectRow, lot.subject_id)
+    outcome = result.draw
+    draw.seed, draw.drawn_at = outcome.seed, now
+    subject = db.session.get_one(SubjectRow, draw.subject_id)
     disclosing.disclose(
         "lot.drawn",
-        build_message(DRAWN, subject=subject.code, number=drawn.number, size=len(drawn.order)),
-        place_id=lot.place_id,
-        path=lot.path,
+        build_message(DRAWN, subject=subject.code, number=outcome.number, size=len(outcome.order)),
+        place_id=draw.place_id,
+        path=draw.path,
         at=now,
         ref=Subject(subject.kind, subject.id),
         code=subject.code,
         facts={
-            "log_root": lot.log_root.hex(),
-            "lot": lot.code,
-            "number": drawn.number,
-            "order": list(drawn.order),
-            "population": lot.population_hash.hex(),
-            "purpose": lot.purpose,
-            "seed": drawn.seed.hex(),
+            "log_root": draw.log_root.hex(),
+            "lot": draw.code,
+            "number": outcome.number,
+            "order": list(outcome.order),
+            "population": draw.population_hash.hex(),
+            "purpose": draw.purpose,
+            "seed": outcome.seed.hex(),
         },
     )
     db.session.flush()
-    if whole.unwritten:
-        db.session.execute(delete(LotPopulation).where(LotPopulation.lot_id == lot.id))
-    disclosure_hooks.lot_drawn.emit(lot.purpose, lot, whole.members, by, now)
+    if result.unwritten:
+        db.session.execute(delete(LotPopulation).where(LotPopulation.lot_id == draw.id))
+    disclosure_hooks.lot_drawn.emit(draw.purpose, draw, result.members, by, now)
 
 
 # Scheduled job
@@ -139,14 +141,14 @@ def _finish(by: Actor, lot: Lot, whole: Ordered, now: datetime) -> None:
 def _waiting(now: datetime) -> Iterator[Due]:
     """Yield a job item for each unfinished draw, keyed by its id and the number of ranks written."""
     query = select(Lot, func.count(LotPlace.rank)).outerjoin(LotPlace, LotPlace.lot_id == Lot.id)
-    for lot, ranked in db.session.execute(query.where(WAITS).group_by(Lot.id).order_by(Lot.id)):
-        yield Due(f"{lot.id}:{ranked}", lot.number_due_at)
+    for draw, ranked_count in db.session.execute(query.where(WAITS).group_by(Lot.id).order_by(Lot.id)):
+        yield Due(f"{draw.id}:{ranked_count}", draw.number_due_at)
 
 
 def _of(due: Due) -> tuple[Lot, int]:
     """Return the draw that a job item refers to and the number of ranks already written."""
-    lot_id, ranked = map(int, due.key.split(":"))
-    return db.session.get_one(Lot, lot_id), ranked
+    draw_id, ranked_count = map(int, due.key.split(":"))
+    return db.session.get_one(Lot, draw_id), ranked_count
 
 
 def _ahead(due: Due) -> Ordered:
@@ -155,23 +157,23 @@ def _ahead(due: Due) -> Ordered:
     Once a large draw is fully ranked, refresh the planner statistics of `LotPlace`: triggers query it for every row
     written afterwards.
     """
-    lot, ranked = _of(due)
-    drawn = ordered(lot)
-    if ranked >= len(drawn.members) > AT_ONCE:
+    draw, ranked_count = _of(due)
+    result = ordered(draw)
+    if ranked_count >= len(result.members) > AT_ONCE:
         bulk.grown(LotPlace)
-    return drawn
+    return result
 
 
-def _go_on(due: Due, now: datetime, drawn: Ordered) -> None:
+def _go_on(due: Due, now: datetime, result: Ordered) -> None:
     """Write the next batch of entrant ranks of a job item's random draw, or complete and publish the draw if all
     are written.
     """
-    lot, ranked = _of(due)
-    if ranked < len(drawn.members):
-        _rank(lot, drawn, ranked, ranked + RANKS)
+    draw, ranked_count = _of(due)
+    if ranked_count < len(result.members):
+        _rank(draw, result, ranked_count, ranked_count + RANKS)
         return
-    assert lot.second_entered_by is not None
-    _finish(people.actor(lot.second_entered_by, now) or CLOCK_ACTOR, lot, drawn, now)
+    assert draw.second_entered_by is not None
+    _finish(people.actor(draw.second_entered_by, now) or CLOCK_ACTOR, draw, result, now)
 
 
 JOB = Job("lot.draw", _waiting, _go_on, ahead=_ahead, among=WAITS)

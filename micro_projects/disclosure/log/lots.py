@@ -76,7 +76,7 @@ def prepare(
             "purpose": purpose,
         },
     )
-    lot = Lot(
+    draw = Lot(
         code=code,
         purpose=purpose,
         subject_kind=subject.kind,
@@ -89,14 +89,16 @@ def prepare(
         population_hash=population,
         log_root=disclosing.root(disclosing.current_log()),
     )
-    db.session.add(lot)
+    db.session.add(draw)
     db.session.flush()
     if len(codes) > drawing.AT_ONCE:
-        db.session.add(LotPopulation(lot_id=lot.id, places=codes.packed))
+        db.session.add(LotPopulation(lot_id=draw.id, places=codes.packed))
     else:
-        bulk.insert_rows(LotPlace, "lot_id code member_id", [(lot.id, *one) for one in codes.items()])
-    journal.write_audit_entry(by, "lot.prepare", ref, now, lot=lot.code, purpose=purpose, size=len(codes))
-    return lot
+        bulk.insert_rows(
+            LotPlace, "lot_id code member_id", [(draw.id, *entrant) for entrant in codes.items()]
+        )
+    journal.write_audit_entry(by, "lot.prepare", ref, now, lot=draw.code, purpose=purpose, size=len(codes))
+    return draw
 
 
 def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
@@ -109,26 +111,26 @@ def enter_number(by: Actor, lot: Lot, number: str, now: datetime) -> bool:
     require(lot.second_entered_by is None, rules.ALREADY_DRAWN)
     require(now >= lot.number_due_at, rules.NUMBER_EARLY, due=lot.number_due_at)
     require(number.isascii() and number.isdigit(), rules.NOT_A_NUMBER)
-    alike = [lot, *queries.lots_of_number(lot)] if lot.purpose in TOGETHER else [lot]
-    for one in alike:
-        ref = Subject(one.subject_kind, one.subject_id)
-        journal.write_audit_entry(by, "lot.enter_number", ref, now, lot=one.code, number=number)
+    linked_draws = [lot, *queries.lots_of_number(lot)] if lot.purpose in TOGETHER else [lot]
+    for draw in linked_draws:
+        ref = Subject(draw.subject_kind, draw.subject_id)
+        journal.write_audit_entry(by, "lot.enter_number", ref, now, lot=draw.code, number=number)
     if lot.first_entered_by is None or (lot.first_number != number and _may_replace(by, lot, now)):
-        for one in alike:
-            one.first_entered_by, one.first_number = by.id, number
+        for draw in linked_draws:
+            draw.first_entered_by, draw.first_number = by.id, number
         return False
     require(lot.first_entered_by != by.id, rules.SECOND_PERSON)
     require(lot.first_number == number, rules.NUMBER_DIFFERS, first=lot.first_number)
-    for one in alike:
-        one.number, one.second_entered_by = number, by.id
+    for draw in linked_draws:
+        draw.number, draw.second_entered_by = number, by.id
     db.session.flush()
-    drawing.begin(by, alike, now)
+    drawing.begin(by, linked_draws, now)
     return True
 
 
-def _may_replace(by: Actor, lot: Lot, now: datetime) -> bool:
+def _may_replace(by: Actor, draw: Lot, now: datetime) -> bool:
     """Return whether the actor may overwrite a draw's first number: they entered it, or its author has left."""
-    assert lot.first_entered_by is not None
-    if lot.first_entered_by == by.id:
+    assert draw.first_entered_by is not None
+    if draw.first_entered_by == by.id:
         return True
-    return not may(people.actor(lot.first_entered_by, now), "lot.enter_number", lot.place_id, lot.path)
+    return not may(people.actor(draw.first_entered_by, now), "lot.enter_number", draw.place_id, draw.path)

@@ -26,30 +26,30 @@ Parts = Mapping[str, ContentPart]
 
 def form(log: str, entry: LogEntry, parts: Parts, folder: str = "parts") -> bytes:
     """Return a log entry with its manifest and parts as UTF-8 JSON. Binary parts are referenced under `folder`."""
-    listed: dict[str, Any] = {}
+    parts_json: dict[str, Any] = {}
     for line in manifest(entry):
         part = parts.get(line["name"])
-        shown = part is not None and part.body is not None and part.salt is not None
-        listed[line["name"]] = _part(part, line, folder) if part is not None and shown else None
+        is_readable = part is not None and part.body is not None and part.salt is not None
+        parts_json[line["name"]] = _part(part, line, folder) if part is not None and is_readable else None
     value = {
         "log": log,
         "index": entry.index,
         "entry": entry.entry.decode(),
         "manifest": entry.manifest.decode(),
-        "parts": listed,
+        "parts": parts_json,
     }
     return json.dumps(value, ensure_ascii=False, separators=(",", ":")).encode()
 
 
-def _part(part: ContentPart, line: Mapping[str, Any], folder: str) -> dict[str, Any]:
-    """Return the JSON form of a log entry's content part: media type and size from its manifest `line`, salt, and
+def _part(part: ContentPart, manifest_line: Mapping[str, Any], folder: str) -> dict[str, Any]:
+    """Return the JSON form of a log entry's content part: media type and size from its manifest `manifest_line`, salt, and
     its text or its file path under `folder`.
     """
     assert part.salt is not None and part.body is not None
-    told = {"media": line["media"], "size": line["size"], "salt": part.salt.hex()}
+    fields = {"media": manifest_line["media"], "size": manifest_line["size"], "salt": part.salt.hex()}
     if is_text(part):
-        return told | {"text": part.body.decode()}
-    return told | {"file": f"{folder}/{part.name}"}
+        return fields | {"text": part.body.decode()}
+    return fields | {"file": f"{folder}/{part.name}"}
 
 
 def is_text(part: ContentPart) -> bool:
@@ -91,8 +91,8 @@ def batch_tag(log: Log, number: int) -> str:
         .order_by(ContentPart.index, ContentPart.name)
     )
     withheld = [f"{index}/{name}" for index, name in db.session.execute(query)]
-    said = "\n".join([log.code, str(low), str(batch_size(log, number)), *withheld])
-    return hashlib.sha256(said.encode()).hexdigest()[:32]
+    fingerprint = "\n".join([log.code, str(low), str(batch_size(log, number)), *withheld])
+    return hashlib.sha256(fingerprint.encode()).hexdigest()[:32]
 
 
 def batch(log_id: int, code: str, number: int, size: int) -> Iterator[bytes]:
@@ -119,7 +119,7 @@ def read(
         .execution_options(yield_per=64)
     )
     of_entry = and_(ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
-    found = iter(
+    part_rows = iter(
         db.session.scalars(
             select(ContentPart)
             .join(LogEntry, of_entry)
@@ -128,10 +128,10 @@ def read(
             .execution_options(yield_per=64)
         )
     )
-    waiting = next(found, None)
+    next_part = next(part_rows, None)
     for entry in entries:
         parts: dict[str, ContentPart] = {}
-        while waiting is not None and waiting.index == entry.index:
-            parts[waiting.name] = waiting
-            waiting = next(found, None)
+        while next_part is not None and next_part.index == entry.index:
+            parts[next_part.name] = next_part
+            next_part = next(part_rows, None)
         yield entry, parts

@@ -249,15 +249,15 @@ def not_let_go(kind: str, *, since: str = "") -> str:
 
     If `since` names a column, it is also true if no notice other than supplements was posted from that time on.
     """
-    its = f"notice_subject s JOIN notice n ON n.id = s.notice_id AND s.subject_id = NEW.id AND n.kind = '{kind}'"
-    waits = (
+    notices_sql = f"notice_subject s JOIN notice n ON n.id = s.notice_id AND s.subject_id = NEW.id AND n.kind = '{kind}'"
+    unreleased_sql = (
         "NOT EXISTS (SELECT 1 FROM notice_subject r WHERE r.subject_id = NEW.id AND r.released_at IS NOT NULL "  # noqa: S608 # nosec B608 - ours
-        f"AND r.notice_id = (SELECT MAX(n.id) FROM {its}))"
+        f"AND r.notice_id = (SELECT MAX(n.id) FROM {notices_sql}))"
     )
     if not since:
-        return waits
+        return unreleased_sql
     return (
-        f"({waits} OR NOT EXISTS (SELECT 1 FROM {its} "  # noqa: S608 # nosec B608 - ours
+        f"({unreleased_sql} OR NOT EXISTS (SELECT 1 FROM {notices_sql} "  # noqa: S608 # nosec B608 - ours
         'JOIN log_entry e ON e.log_id = n.log_id AND e."index" = n.log_index '
         f"WHERE n.posted_at >= {since} AND substr(e.sentence, 1, 4) <> '{SUPPLEMENT_BEGINS}'))"
     )

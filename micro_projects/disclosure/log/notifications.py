@@ -66,27 +66,34 @@ def pass_on(decided: Sequence[Objection], notice: Notice, now: datetime) -> None
 
     The notification does not name the objector.
     """
-    entered = [one for one in decided if one.state == "rejected" and one.channel != "web"]
-    if unreached := set(passing_on.without_address([one.person_id for one in entered])):
-        told = [
-            (build_message(TELL_OF_APPEAL, code=one.code, due=one.due_at), f"/objections/{one.code}")
-            for one in entered
-            if one.person_id in unreached
+    offline_rejections = [
+        objection for objection in decided if objection.state == "rejected" and objection.channel != "web"
+    ]
+    if unreached := set(
+        passing_on.without_address([objection.person_id for objection in offline_rejections])
+    ):
+        messages = [
+            (
+                build_message(TELL_OF_APPEAL, code=objection.code, due=objection.due_at),
+                f"/objections/{objection.code}",
+            )
+            for objection in offline_rejections
+            if objection.person_id in unreached
         ]
-        passing_on.ask_workers(notice.path, told, now)
+        passing_on.ask_workers(notice.path, messages, now)
 
 
 def posted(notice: Notice, people: Mapping[str, Iterable[int]], now: datetime) -> None:
     """Notify people that a notice was posted. `people` maps each subject's title to the interested person ids."""
-    what, url = build_message(KINDS[notice.kind].name), _of(notice)
+    kind_name, url = build_message(KINDS[notice.kind].name), _of(notice)
     with batch_notifications():
         for title, persons in people.items():
-            send_notification(persons, build_message(POSTED, what=what, subject=title), url, now)
+            send_notification(persons, build_message(POSTED, what=kind_name, subject=title), url, now)
 
 
 def interested(notice: Notice) -> set[int]:
     """Return the ids of people with an interest in a notice's subjects: authors, contractors and relatives."""
-    return parts.in_any(Subject(one.subject.kind, one.subject.id) for one in queries.subjects(notice.id))
+    return parts.in_any(Subject(item.subject.kind, item.subject.id) for item in queries.subjects(notice.id))
 
 
 def extended(notice: Notice, reason: str, now: datetime) -> None:
@@ -96,7 +103,7 @@ def extended(notice: Notice, reason: str, now: datetime) -> None:
     """
     people = interested(notice) | disclosure_hooks.find_possible_appellants(notice)
     if reason == "unposted":
-        people |= {h.person_id for h in holders(notice.path, now, ("worker",))}
+        people |= {holder.person_id for holder in holders(notice.path, now, ("worker",))}
     of_end(people, objections.open_objectors(notice.id), EXTENDED[reason], notice, now)
 
 

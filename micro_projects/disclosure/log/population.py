@@ -32,10 +32,10 @@ def waiting(lot_id: int) -> dict[str, int]:
     """Return the entrants' member ids by draw code for a large random draw that is not complete; empty for any
     other draw.
     """
-    words = (
+    tokens = (
         db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
     ).split()
-    return dict(zip(words[::2], map(int, words[1::2]), strict=True))
+    return dict(zip(tokens[::2], map(int, tokens[1::2]), strict=True))
 
 
 def of_lot(lot_id: int) -> dict[str, int]:
@@ -47,5 +47,5 @@ def of_lot(lot_id: int) -> dict[str, int]:
 def waiting_code(lot_id: int, member: int) -> str | None:
     """Return a member's code in a large draw that is not complete, or None."""
     packed = db.session.scalar(select(LotPopulation.places).where(LotPopulation.lot_id == lot_id)) or ""
-    before, there, _ = packed.partition(f" {member}\n")
-    return before.rpartition("\n")[2] if there else None
+    before, separator, _ = packed.partition(f" {member}\n")
+    return before.rpartition("\n")[2] if separator else None

@@ -140,8 +140,8 @@ def is_releasable(notice_id: int, subject_id: int, now: datetime) -> bool:
 @built_once
 def _releasable(notice_id: int, subject_id: int, now: datetime) -> Select[int, int, datetime]:
     """Build the query that returns a row if this notice's hold on the subject can be released."""
-    this = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
-    return select_releasable(now).where(this)
+    is_this_hold = (NoticeSubject.notice_id == notice_id) & (NoticeSubject.subject_id == subject_id)
+    return select_releasable(now).where(is_this_hold)
 
 
 def select_releasable(now: Moment) -> Select[int, int, datetime]:
@@ -167,15 +167,19 @@ def _replaced() -> ColumnElement[bool]:
 
     Suspension notices (E7) on one project are independent: each is replaced only by its own correction.
     """
-    later, of = get_alias(Notice, "replacing"), get_alias(NoticeSubject, "replacing")
+    later, later_subject = get_alias(Notice, "replacing"), get_alias(NoticeSubject, "replacing")
     entry = get_alias(LogEntry, "replacing")
     corrects = exists().where(
         entry.log_id == later.log_id, entry.index == later.log_index, entry.supersedes == Notice.log_index
     )
     return (
         select(later.id)
-        .join(of, of.notice_id == later.id)
-        .where(later.kind == Notice.kind, later.id > Notice.id, of.subject_id == NoticeSubject.subject_id)
+        .join(later_subject, later_subject.notice_id == later.id)
+        .where(
+            later.kind == Notice.kind,
+            later.id > Notice.id,
+            later_subject.subject_id == NoticeSubject.subject_id,
+        )
         .where(or_(Notice.kind != "E7", (later.log_id == Notice.log_id) & corrects.correlate_except(entry)))
         .correlate(Notice, NoticeSubject)
         .exists()
@@ -239,8 +243,12 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """
     objected = select(Objection.id).join(Notice, Notice.id == Objection.notice_id)
     objected = objected.where(Notice.cycle_id == cycle_id, Objection.state.in_(OPEN_STATES))
-    of_it = exists().where(NoticeSubject.notice_id == Notice.id, gate_to_come()).correlate(Notice)
-    running = select(Notice.id).where(Notice.cycle_id == cycle_id, Notice.kind.in_(("D1", "D2", "D3")), of_it)
+    has_pending_release = (
+        exists().where(NoticeSubject.notice_id == Notice.id, gate_to_come()).correlate(Notice)
+    )
+    running = select(Notice.id).where(
+        Notice.cycle_id == cycle_id, Notice.kind.in_(("D1", "D2", "D3")), has_pending_release
+    )
     return objected.exists() | running.exists()
 
 
@@ -265,7 +273,7 @@ class InNotice(NamedTuple):
 
 def subjects(notice_id: int) -> Sequence[InNotice]:
     """Return a notice's subjects, sorted by code, with the number of open objections holding each."""
-    return [InNotice(Subject(r[0], r[1]), *r[2:]) for r in db.session.execute(*_subjects(notice_id))]
+    return [InNotice(Subject(row[0], row[1]), *row[2:]) for row in db.session.execute(*_subjects(notice_id))]
 
 
 @built_once
@@ -273,7 +281,7 @@ def _subjects(notice_id: int) -> Executable:
     """Build the query for a notice's subjects, sorted by code: kind, id, code, release time, open objection count,
     and whether it was released with no step waiting.
     """
-    held = (
+    open_count = (
         select(func.count())
         .where(Objection.notice_id == notice_id, Objection.holds(NoticeSubject.subject_id))
         .correlate(NoticeSubject)
@@ -287,7 +295,9 @@ def _subjects(notice_id: int) -> Executable:
         LogEntry.sentence_facts.contains('"' + code + '"'),
     )
     return (
-        select(SubjectRow.kind, SubjectRow.id, SubjectRow.code, NoticeSubject.released_at, held, only_over)
+        select(
+            SubjectRow.kind, SubjectRow.id, SubjectRow.code, NoticeSubject.released_at, open_count, only_over
+        )
         .join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
         .where(NoticeSubject.notice_id == notice_id)
         .order_by(SubjectRow.code)
@@ -398,8 +408,10 @@ def lots_of_number(lot: Lot) -> Sequence[Lot]:
 
 def lot_places(lot_id: int) -> Sequence[LotPlace]:
     """Return a draw's entrants in drawn order, or by code if it is not drawn yet."""
-    if waiting := population.waiting(lot_id):
-        return [LotPlace(lot_id=lot_id, code=code, member_id=member) for code, member in waiting.items()]
+    if packed_entrants := population.waiting(lot_id):
+        return [
+            LotPlace(lot_id=lot_id, code=code, member_id=member) for code, member in packed_entrants.items()
+        ]
     query = select(LotPlace).where(LotPlace.lot_id == lot_id)
     return db.session.scalars(query.order_by(LotPlace.rank, LotPlace.code)).all()
 

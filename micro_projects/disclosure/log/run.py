@@ -57,10 +57,10 @@ class Run:
             return
         db.session.flush()
         database = db.session.connection()
-        times = {at: bulk.encode_instant(at) for at in {one["issued_at"] for one in self._entries}}
+        times = {at: bulk.encode_instant(at) for at in {entry["issued_at"] for entry in self._entries}}
         rows = [
-            tuple(times[one[name]] if name == "issued_at" else one[name] for name in _COLUMNS)
-            for one in self._entries
+            tuple(times[entry[name]] if name == "issued_at" else entry[name] for name in _COLUMNS)
+            for entry in self._entries
         ]
         if database.dialect.name == "sqlite":
             for row in rows:

@@ -53,7 +53,7 @@ def begin(top: Place, now: datetime) -> None:
     """Write a new log's opening entries: the current calendar, role holders and roll sizes."""
     calendar_made(top, now)
     for place in places.below([top.path]):
-        if any(one.role not in UNNAMED for one in office_queries.offices([place.path], now)):
+        if any(office.role not in UNNAMED for office in office_queries.offices([place.path], now)):
             _holders(place, [place.path], now)
         if place.level == "community":
             roll_drawn_up(place, people.roll_size(place.id), now)
@@ -119,14 +119,14 @@ def _role(kind: str, msgid: str, holding: RoleHolding, now: datetime) -> None:
         return
     place = db.session.get_one(Place, holding.place_id)
     name = db.session.get_one(Person, holding.person_id).public_name
-    when = {
+    dates = {
         name_: {"day": f"{on.isoformat()}T12:00:00+08:00"}
         for name_, on in (("since", holding.from_on), ("until", holding.until_on))
         if on and f"%({name_})" in msgid
     }
-    words = build_message(msgid, place=place.name, name=name, role=ROLES[holding.role], **when)
+    message = build_message(msgid, place=place.name, name=name, role=ROLES[holding.role], **dates)
     facts = _facts(office_queries.Office(name, holding.role, place.code, holding.from_on, holding.until_on))
-    disclose(kind, words, place_id=place.id, path=place.path, at=now, facts=facts)
+    disclose(kind, message, place_id=place.id, path=place.path, at=now, facts=facts)
 
 
 def _facts(office: office_queries.Office) -> dict[str, Any]:
@@ -142,7 +142,7 @@ def _facts(office: office_queries.Office) -> dict[str, Any]:
 
 def password_reset(person_id: int, place: Place, now: datetime) -> None:
     """Publish that a role holder's password was reset, because the administrator could now sign in as them."""
-    offices = [one for one in office_queries.offices_of(person_id, now) if one.role not in UNNAMED]
+    offices = [office for office in office_queries.offices_of(person_id, now) if office.role not in UNNAMED]
     if not offices or not has_log():
         return
     until = now + THEIRS_AFTER
@@ -152,7 +152,7 @@ def password_reset(person_id: int, place: Place, now: datetime) -> None:
         place_id=place.id,
         path=place.path,
         at=now,
-        facts={"holders": [_facts(one) for one in offices], "place": place.code},
+        facts={"holders": [_facts(office) for office in offices], "place": place.code},
     )
 
 
@@ -166,14 +166,14 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 def _holders(place: Place, paths: list[str], now: datetime) -> None:
     """Publish the current role holders of the areas at `paths` as an entry for `place`."""
-    offices = [one for one in office_queries.offices(paths, now) if one.role not in UNNAMED]
+    offices = [office for office in office_queries.offices(paths, now) if office.role not in UNNAMED]
     disclose(
         "people.holders",
         build_message(HOLDERS, place=place.name, count=len(offices)),
         place_id=place.id,
         path=place.path,
         at=now,
-        facts={"holders": [_facts(one) for one in offices], "place": place.code},
+        facts={"holders": [_facts(office) for office in offices], "place": place.code},
     )
 
 
@@ -208,7 +208,7 @@ def cycle_postponed(cycle: Cycle, days: int, now: datetime) -> None:
 
 def cycle_ended(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Publish to the public log that a budgeting cycle has ended (C3), and whether leftover funds carry over."""
-    running = any(one.state == "open" for one in cycles.list_batches(cycle.place_id, cycle.year))
+    running = any(batch.state == "open" for batch in cycles.list_batches(cycle.place_id, cycle.year))
     if running or now.astimezone(ZONE).year <= cycle.year:
         message = build_message(BATCH_ENDED, year=cycle.year, batch=cycle.batch)
     else:

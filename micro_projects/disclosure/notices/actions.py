@@ -83,11 +83,13 @@ def post_notice(
     db.session.add(notice)
     db.session.flush()
     bulk.insert_rows(
-        NoticeSubject, "notice_id subject_id gated", [(notice.id, one.id, bool(period)) for one in subjects]
+        NoticeSubject,
+        "notice_id subject_id gated",
+        [(notice.id, subject.id, bool(period)) for subject in subjects],
     )
     # the old notice is in an earlier log, so nothing else marks it as replaced
     if supersedes and entry.supersedes is None:
-        shut_gates([supersedes], [one.id for one in subjects])
+        shut_gates([supersedes], [subject.id for subject in subjects])
     journal.write_audit_entry(by, "notice.post", ref, now, notice=code, index=entry.index)
     notifications.posted(notice, _people(subjects), now)
     disclosure_hooks.notice_posted.emit(notice, subjects, now)
@@ -104,10 +106,10 @@ def _back(corrected: Notice | None) -> int | None:
 def _people(subjects: Sequence[Subject]) -> dict[str, set[int]]:
     """Return the ids of the people to notify (authors, contractors, relatives), by subject title."""
     titles = letter_queries.titles(subjects)
-    told: dict[str, set[int]] = {}
+    recipients: dict[str, set[int]] = {}
     for subject_id, people in interested.of(subjects).items():
-        told.setdefault(titles[subject_id], set()).update(people)
-    return told
+        recipients.setdefault(titles[subject_id], set()).update(people)
+    return recipients
 
 
 def _notice(
@@ -160,19 +162,21 @@ def report_posted(by: Actor, notice: Notice, board: str, file_id: int | None, no
     A late or repeated posting may extend the period. Raises `Refused` if the PDF or the photo is missing.
     """
     permit(by, "notice.report_posted", notice.place_id, notice.path)
-    sheet = sheet_queries.hash_of(notice.id)
-    require(sheet is not None, sheet_rules.NO_SHEET_YET)
-    assert sheet is not None
-    photo = sheet_queries.photo_hash(file_id)
-    require(photo is not None, sheet_rules.NO_PHOTO)
-    assert photo is not None
-    first, down = not extension_queries.reported(notice.id), down_queries.down_since(notice)
+    sheet_hash = sheet_queries.hash_of(notice.id)
+    require(sheet_hash is not None, sheet_rules.NO_SHEET_YET)
+    assert sheet_hash is not None
+    photo_hash = sheet_queries.photo_hash(file_id)
+    require(photo_hash is not None, sheet_rules.NO_PHOTO)
+    assert photo_hash is not None
+    is_first, down_since = not extension_queries.reported(notice.id), down_queries.down_since(notice)
     db.session.add(PostingReport(notice_id=notice.id, by_id=by.id, at=now, board=board, file_id=file_id))
-    _note(by, notice, "notice.posted", POSTED, now, board=board, photo=photo.hex(), sheet=sheet.hex())
-    if first:
+    _note(
+        by, notice, "notice.posted", POSTED, now, board=board, photo=photo_hash.hex(), sheet=sheet_hash.hex()
+    )
+    if is_first:
         extension_actions.posted(by, notice, now)
-    elif down:
-        extension_actions.posted_again(by, notice, down, now)
+    elif down_since:
+        extension_actions.posted_again(by, notice, down_since, now)
 
 
 def confirm_letter_box(by: Actor, notice: Notice, now: datetime) -> None:
@@ -213,12 +217,12 @@ def release(by: Actor, notice: Notice, subject: Subject, now: datetime) -> None:
         .values(released_at=now)
     )
     journal.write_audit_entry(by, "notice.release", subject, now, notice=notice.code)
-    goes_on = not disclosure_hooks.check_waits_for_notice.is_implemented(
+    was_waiting = not disclosure_hooks.check_waits_for_notice.is_implemented(
         subject.kind
     ) or disclosure_hooks.check_waits_for_notice(subject.kind, subject.id, notice)
-    if goes_on:
+    if was_waiting:
         notifications.released(notice, subject, letter_queries.titles([subject])[subject.id], now)
-    _disclose_release(notice, subject, RELEASED if goes_on else rules.ONLY_OVER, now)
+    _disclose_release(notice, subject, RELEASED if was_waiting else rules.ONLY_OVER, now)
     disclosure_hooks.notice_released.emit(subject.kind, subject.id, notice.kind, by, now)
 
 
@@ -227,7 +231,7 @@ def shut_gates(notices: Iterable[Notice], subject_ids: Sequence[int]) -> None:
     db.session.execute(
         update(NoticeSubject)
         .where(
-            NoticeSubject.notice_id.in_({one.id for one in notices}),
+            NoticeSubject.notice_id.in_({notice.id for notice in notices}),
             NoticeSubject.subject_id.in_(subject_ids),
             NoticeSubject.released_at.is_(None),
         )
@@ -267,8 +271,8 @@ def require_over(notice: Notice, subject: Subject, now: datetime) -> None:
     )
     if gate is None or now < gate:
         raise _explain_wait(notice, now)
-    held = queries.open_objections(subject.id, notice.kind)
-    require(held == 0, rules.HELD, open=held)
+    open_count = queries.open_objections(subject.id, notice.kind)
+    require(open_count == 0, rules.HELD, open=open_count)
     require(not queries.upheld(notice.id, subject.id), rules.UPHELD)
 
 
@@ -281,10 +285,10 @@ def require_gate(subject: Subject, kind: str, now: datetime) -> Notice:
     row = queries.newest(subject.id, kind)
     require(row is not None, rules.NO_NOTICE)
     assert row is not None
-    notice, listed = row
+    notice, hold = row
     require_over(notice, subject, now)
-    require(listed.gated, rules.UPHELD)
-    if listed.released_at is None:
+    require(hold.gated, rules.UPHELD)
+    if hold.released_at is None:
         raise _explain_wait(notice, now)
     return notice
 

@@ -29,16 +29,16 @@ def _chain(log_id: int, index: int) -> Executable:
     """Build a recursive query that follows `supersedes` back to the original entry, then forward to all
     corrections.
     """
-    entries, here = select(LogEntry.index, LogEntry.supersedes), LogEntry.log_id == log_id
-    this = entries.where(here, LogEntry.index == index).cte("earlier", recursive=True)
-    earlier = this.union(entries.where(here, LogEntry.index == this.c.supersedes))
+    entries, in_log = select(LogEntry.index, LogEntry.supersedes), LogEntry.log_id == log_id
+    start = entries.where(in_log, LogEntry.index == index).cte("earlier", recursive=True)
+    earlier = start.union(entries.where(in_log, LogEntry.index == start.c.supersedes))
     first = select(earlier.c.index, earlier.c.supersedes).cte("chain", recursive=True)
     # disables an index that makes newer SQLite versions scan the entire log
     by_no_index = LogEntry.log_id + 0 == log_id
-    whole = first.union(entries.where(by_no_index, LogEntry.supersedes == first.c.index))
+    full_chain = first.union(entries.where(by_no_index, LogEntry.supersedes == first.c.index))
     return (
         select(LogEntry)
-        .where(here, LogEntry.index.in_(select(whole.c.index)))
+        .where(in_log, LogEntry.index.in_(select(full_chain.c.index)))
         .order_by(LogEntry.index.desc())
         .limit(LONGEST_CHAIN)
     )
@@ -55,19 +55,23 @@ def changes(old: dict[str, ContentPart], new: dict[str, ContentPart], kind: str 
     """Return labelled word-level differences between the content of a log entry and its correction: the summary
     text, then each fact. Redacted content is skipped.
     """
-    made = []
+    differences = []
     before, after = _text(old), _text(new)
     if before is not None and after is not None and before != after:
-        made.append(Change("", word_diff.changes(before, after)))
+        differences.append(Change("", word_diff.changes(before, after)))
     facts = page_queries.facts_of(new)
-    was, now = _lines(page_queries.facts_of(old), kind), _lines(facts, kind)
+    old_lines, new_lines = _lines(page_queries.facts_of(old), kind), _lines(facts, kind)
     # A supplement lists only what changed, so facts that it omits are not deletions.
-    gone = [] if facts is None or facts.get("supplement") else [label for label in was if label not in now]
-    for label in [*now, *gone]:
-        a, b = was.get(label, ""), now.get(label, "")
-        if a != b:
-            made.append(Change(label, word_diff.changes(a, b)))
-    return made
+    removed_labels = (
+        []
+        if facts is None or facts.get("supplement")
+        else [label for label in old_lines if label not in new_lines]
+    )
+    for label in [*new_lines, *removed_labels]:
+        old_text, new_text = old_lines.get(label, ""), new_lines.get(label, "")
+        if old_text != new_text:
+            differences.append(Change(label, word_diff.changes(old_text, new_text)))
+    return differences
 
 
 def _text(parts: dict[str, ContentPart]) -> str | None:
@@ -80,19 +84,19 @@ def _lines(facts: dict[str, Any] | None, kind: str) -> dict[str, str]:
     """Flatten a log entry's facts into display strings keyed by label path, such as `FT-LH-2026-001 坡道 › 估价`,
     for comparing versions. The notice period and cycle rules are left out.
     """
-    made: dict[str, str] = {}
+    lines: dict[str, str] = {}
     if facts:
-        _gather(facts_view.block(facts, without=facts_view.PERIOD | {"pack"}, at=Where(kind)), "", made)
-    return made
+        _gather(facts_view.block(facts, without=facts_view.PERIOD | {"pack"}, at=Where(kind)), "", lines)
+    return lines
 
 
-def _gather(block: Block, way: str, made: dict[str, str]) -> None:
-    """Add a block's formatted values to `made`, keyed by label path under the prefix `way`."""
-    for label, shown in (*block.lines, *block.prose):
-        made[f"{way}{label}"] = shown.text
+def _gather(block: Block, prefix: str, lines: dict[str, str]) -> None:
+    """Add a block's formatted values to `lines`, keyed by label path under the prefix `prefix`."""
+    for label, fact in (*block.lines, *block.prose):
+        lines[f"{prefix}{label}"] = fact.text
     for table in block.tables:
         for number, row in enumerate(table.rows, 1):
             cells = [cell.text for cell in row if cell is not None]
-            made[f"{way}{table.title} {number}"] = " ".join(cells)
+            lines[f"{prefix}{table.title} {number}"] = " ".join(cells)
     for inner in block.inner:
-        _gather(inner, f"{way}{inner.title} › ", made)
+        _gather(inner, f"{prefix}{inner.title} › ", lines)

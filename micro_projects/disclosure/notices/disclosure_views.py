@@ -32,8 +32,8 @@ def disclosure(log: str, index: int) -> Any:
     parts = page_queries.parts(leaf.entry)
     facts = page_queries.facts_of(parts)
     chain = correcting.chain(leaf.entry)
-    before = next((one for one in chain if one.index == leaf.entry.supersedes), None)
-    signed = log_queries.covering(leaf.log.id, index)
+    before = next((version for version in chain if version.index == leaf.entry.supersedes), None)
+    checkpoint = log_queries.covering(leaf.log.id, index)
     return render_template(
         "disclosure/disclosure.html",
         **leaf._asdict(),
@@ -44,13 +44,15 @@ def disclosure(log: str, index: int) -> Any:
         pack=showing.pack_shown(facts or {}),
         parts=parts,
         manifest={
-            p["name"]: p
-            for p in sorted(json.loads(leaf.entry.manifest)["parts"], key=lambda p: in_order(p["name"]))
+            item["name"]: item
+            for item in sorted(
+                json.loads(leaf.entry.manifest)["parts"], key=lambda item: in_order(item["name"])
+            )
         },
         subject=page_queries.subject_of(leaf.entry),
         chain=chain,
         before=before,
-        after=[one for one in chain if one.supersedes == leaf.entry.index],
+        after=[version for version in chain if version.supersedes == leaf.entry.index],
         changes=correcting.changes(page_queries.parts(before), parts, leaf.entry.kind) if before else [],
         withheld=redaction_queries.of_entry(leaf.entry.log_id, leaf.entry.index),
         may_withhold=redaction_rules.may_be_withheld(leaf.entry.kind)
@@ -58,8 +60,8 @@ def disclosure(log: str, index: int) -> Any:
         rules=redaction_rules,
         part_name=part_name,
         at=now(),
-        signed=signed,
-        ended=signed is None and log_queries.has_ended(leaf.log.id),
+        signed=checkpoint,
+        ended=checkpoint is None and log_queries.has_ended(leaf.log.id),
         showing=showing,
     )
 
@@ -69,8 +71,8 @@ def disclosure(log: str, index: int) -> Any:
 def disclosure_json(log: str, index: int) -> Any:
     """Return a log entry as JSON with its manifest and salted parts (docs/reference/log-format.md)."""
     leaf = page_queries.leaf(log, index)
-    made = machine_form.form(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
-    return _readable(Response(made, mimetype="application/json"), machine_form.tag(made))
+    body = machine_form.form(leaf.log.code, leaf.entry, page_queries.parts(leaf.entry))
+    return _readable(Response(body, mimetype="application/json"), machine_form.tag(body))
 
 
 @bp.get("/disclosures/<log>/batch/<int:number>.jsonl")
@@ -80,29 +82,29 @@ def batch(log: str, number: int) -> Any:
     row = page_queries.log(log)
     size = machine_form.batch_size(row, number)
     require(size > 0, rules.NO_ENTRY)
-    answer = _readable(Response(mimetype="application/jsonl"), machine_form.batch_tag(row, number))
-    if answer.status_code == 200:  # not streamed: a verifier would treat a truncated response as a fault
-        answer.set_data(b"".join(machine_form.batch(row.id, row.code, number, size)))
-    return answer
+    response = _readable(Response(mimetype="application/jsonl"), machine_form.batch_tag(row, number))
+    if response.status_code == 200:  # not streamed: a verifier would treat a truncated response as a fault
+        response.set_data(b"".join(machine_form.batch(row.id, row.code, number, size)))
+    return response
 
 
 @bp.get("/disclosures/<log>/<int:index>/parts/<name>")
 @allow("disclosure.read")
 def part(log: str, index: int, name: str) -> Any:
     """Download the exact bytes of one part of a log entry; 404 if it is missing or redacted."""
-    one = page_queries.parts(page_queries.leaf(log, index).entry).get(name)
-    require(one is not None and one.body is not None, rules.NO_ENTRY)
-    assert one is not None and one.body is not None
-    answer = Response(one.body, mimetype=one.media)
-    save_as(answer, f"{log}-{index}-{name}")
-    answer.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
-    return _readable(answer, machine_form.tag(one.body))
+    content_part = page_queries.parts(page_queries.leaf(log, index).entry).get(name)
+    require(content_part is not None and content_part.body is not None, rules.NO_ENTRY)
+    assert content_part is not None and content_part.body is not None
+    response = Response(content_part.body, mimetype=content_part.media)
+    save_as(response, f"{log}-{index}-{name}")
+    response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
+    return _readable(response, machine_form.tag(content_part.body))
 
 
-def _readable(answer: Response, tag: str) -> Response:
+def _readable(response: Response, etag: str) -> Response:
     """Add CORS and ETag revalidation headers to the response and return it."""
-    answer.headers["Access-Control-Allow-Origin"] = "*"
-    answer.headers["Cache-Control"] = "public, no-cache"
-    answer.set_etag(tag)
-    answer.make_conditional(request)  # becomes a 304 if the ETag matches
-    return answer
+    response.headers["Access-Control-Allow-Origin"] = "*"
+    response.headers["Cache-Control"] = "public, no-cache"
+    response.set_etag(etag)
+    response.make_conditional(request)  # becomes a 304 if the ETag matches
+    return response

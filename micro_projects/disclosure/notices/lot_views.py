@@ -38,10 +38,10 @@ def lot(code: str) -> Any:
 def enter_number(code: str) -> Any:
     """Handle one of the two independent entries of a draw's public number."""
     form = EnterNumber()
-    one = page_queries.lot_page(code).lot
+    draw = page_queries.lot_page(code).lot
     return handle_form(
         form,
-        lambda at: lots.enter_number(get_actor(), one, form.number.data, at),
+        lambda at: lots.enter_number(get_actor(), draw, form.number.data, at),
         lambda refused: _page(code, form, refused),
         url_for("notices.lot", code=code),
     )
@@ -52,43 +52,48 @@ def _asked() -> str:
     return "".join(normalize("NFKC", paging.after("q")).lower().split())
 
 
-def _shown(codes: Sequence[tuple[str, int | None]], asked: str) -> paging.Page[tuple[str, int | None]]:
-    """Return the requested page of a random draw's (entrant code, rank) pairs whose code starts with `asked`.
+def _shown(codes: Sequence[tuple[str, int | None]], prefix: str) -> paging.Page[tuple[str, int | None]]:
+    """Return the requested page of a random draw's (entrant code, rank) pairs whose code starts with `prefix`.
 
     Offsets are stable because the entrants are fixed.
     """
-    begin, fitting = paging.after_id(), [one for one in codes if one[0].lower().startswith(asked)]
-    return paging.page(fitting[begin : begin + SHOWN + 1], lambda _: begin + SHOWN, SHOWN)
+    offset, matching = (
+        paging.after_id(),
+        [entrant for entrant in codes if entrant[0].lower().startswith(prefix)],
+    )
+    return paging.page(matching[offset : offset + SHOWN + 1], lambda _: offset + SHOWN, SHOWN)
 
 
 def _page(code: str, form: EnterNumber, refused: Refused | None = None) -> str:
     """Render a random draw's page with its number form and any error."""
     page, at = page_queries.lot_page(code), now()
-    one, codes, by = page.lot, page_queries.lot_codes(page.lot.id), get_actor_or_none()
-    drawn = [c for c, rank in codes if rank is not None]
-    disclosed = page_queries.lot_entries(one)
-    asked, again = _asked(), None
-    waits = one.second_entered_by is None
-    needless = waits and not desk_queries.is_wanted(one)
-    if one.number is not None and one.seed is not None:
-        draw = Draw(one.population_hash, one.log_root, one.number, one.seed, tuple(drawn))
-        again = redraw(draw, [c for c, _ in codes])
+    draw_row, codes, by = page.lot, page_queries.lot_codes(page.lot.id), get_actor_or_none()
+    drawn_codes = [entrant_code for entrant_code, rank in codes if rank is not None]
+    log_entries = page_queries.lot_entries(draw_row)
+    prefix, reproduced = _asked(), None
+    is_pending = draw_row.second_entered_by is None
+    needless = is_pending and not desk_queries.is_wanted(draw_row)
+    if draw_row.number is not None and draw_row.seed is not None:
+        draw = Draw(
+            draw_row.population_hash, draw_row.log_root, draw_row.number, draw_row.seed, tuple(drawn_codes)
+        )
+        reproduced = redraw(draw, [entrant_code for entrant_code, _ in codes])
     return render_template(
         "disclosure/lot.html",
         **page._asdict(),
-        purpose=PURPOSES.get(one.purpose, one.purpose),
+        purpose=PURPOSES.get(draw_row.purpose, draw_row.purpose),
         every=len(codes),
-        codes=_shown(codes, asked),
-        asked=asked,
+        codes=_shown(codes, prefix),
+        asked=prefix,
         after=paging.after_id(),
         many=len(codes) > SHOWN,
-        again=again,
-        disclosed=disclosed,
-        log=page_queries.log_of(one),
+        again=reproduced,
+        disclosed=log_entries,
+        log=page_queries.log_of(draw_row),
         needless=needless,
-        enters=waits and not needless and may(by, "lot.enter_number", one.place_id, one.path),
-        entered=by is not None and one.first_entered_by == by.person_id,
-        early=at < one.number_due_at,
+        enters=is_pending and not needless and may(by, "lot.enter_number", draw_row.place_id, draw_row.path),
+        entered=by is not None and draw_row.first_entered_by == by.person_id,
+        early=at < draw_row.number_due_at,
         form=form,
         extra=format_refusal_lines(refused),
     )

@@ -63,9 +63,9 @@ class Posted(NamedTuple):
         """Return the size in bytes of each printable PDF of the notice, by paper format; sizes are 0 while any of
         the notice's content parts in `disclosed` is redacted.
         """
-        whole = all(part.body is not None for part in disclosed.values())
-        pairs = (one.split(":") for one in (self.made or "").split(",") if one)
-        return {form: int(size) if whole else 0 for form, size in pairs}
+        is_unredacted = all(part.body is not None for part in disclosed.values())
+        pairs = (pair.split(":") for pair in (self.made or "").split(",") if pair)
+        return {form: int(size) if is_unredacted else 0 for form, size in pairs}
 
 
 def posted(code: str) -> Posted:
@@ -78,7 +78,7 @@ def posted(code: str) -> Posted:
 def _posted(code: str) -> Executable:
     """Build the query for a notice with its entry, log, area, PDF sizes, cycle and outage flag."""
     size = cast(func.coalesce(func.length(NoticeSheet.pdf), 0), String)
-    made = (
+    pdf_sizes = (
         select(func.aggregate_strings(NoticeSheet.form + ":" + size, ","))
         .where(NoticeSheet.notice_id == Notice.id)
         .correlate(Notice)
@@ -87,7 +87,7 @@ def _posted(code: str) -> Executable:
     until = or_(Outage.ends_at.is_(None), Outage.ends_at > Notice.posted_at)
     was_down = select(Outage.id).where(Outage.starts_at < Notice.ends_at, until).correlate(Notice).exists()
     return (
-        select(Notice, LogEntry, Log, Place, made, Cycle, was_down)
+        select(Notice, LogEntry, Log, Place, pdf_sizes, Cycle, was_down)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .join(Log, Log.id == Notice.log_id)
         .join(Place, Place.id == Notice.place_id)
@@ -114,12 +114,12 @@ def facts_of(disclosed: dict[str, ContentPart]) -> dict[str, Any] | None:
     if part is None or part.body is None:
         return None
     texts = {
-        name: own.body.decode() if own.body is not None else None
-        for name, own in disclosed.items()
-        if own.media == "text/plain"
+        name: text_part.body.decode() if text_part.body is not None else None
+        for name, text_part in disclosed.items()
+        if text_part.media == "text/plain"
     }
-    loaded: dict[str, Any] = own_parts.put_together(json.loads(part.body), texts)
-    return loaded
+    facts: dict[str, Any] = own_parts.put_together(json.loads(part.body), texts)
+    return facts
 
 
 def described(subjects: Iterable[Subject]) -> dict[int, Described]:
@@ -127,11 +127,11 @@ def described(subjects: Iterable[Subject]) -> dict[int, Described]:
     ids: dict[str, list[int]] = defaultdict(list)
     for subject in subjects:
         ids[subject.kind].append(subject.id)
-    made: dict[int, Described] = {}
-    for kind, of_kind in ids.items():
+    descriptions: dict[int, Described] = {}
+    for kind, subject_ids in ids.items():
         if letter_hooks.describe_subjects.is_implemented(kind):
-            made |= letter_hooks.describe_subjects(kind, of_kind)
-    return made
+            descriptions |= letter_hooks.describe_subjects(kind, subject_ids)
+    return descriptions
 
 
 class Report(NamedTuple):
@@ -219,14 +219,14 @@ def _listed(path: str, now: datetime, last_rank: int, last_id: int, limit: int) 
     Rows are (notice, log entry, rank, open objection count); the rank is 0 while running, otherwise 1.
     """
     rank = case((Notice.ends_at > now, 0), else_=1)
-    open_ones = (
+    open_count = (
         select(func.count())
         .where(Objection.notice_id == Notice.id, Objection.state.in_(OPEN_STATES))
         .correlate(Notice)
         .scalar_subquery()
     )
     return (
-        select(Notice, LogEntry, rank, open_ones)
+        select(Notice, LogEntry, rank, open_count)
         .join(LogEntry, (LogEntry.log_id == Notice.log_id) & (LogEntry.index == Notice.log_index))
         .where(Notice.place_id.in_(places.ids_below(path)))
         .where(or_(rank > last_rank, (rank == last_rank) & (Notice.id < last_id)))
@@ -251,14 +251,14 @@ def entries(
     log_id: int, before: int | None, limit: int, kind: str = "", path: str = ""
 ) -> Sequence[LogEntry]:
     """Return a log's entries below index `before`, newest first, optionally filtered by kind and area path."""
-    query, given = _entries(log_id, limit)
+    query, params = _entries(log_id, limit)
     if kind:
         query = query.where(LogEntry.kind == kind)
     if path:
         query = query.where(LogEntry.path.startswith(path, autoescape=True))
     if before is not None:
         query = query.where(LogEntry.index < before)
-    return db.session.scalars(query, given).all()
+    return db.session.scalars(query, params).all()
 
 
 @built_once
@@ -301,21 +301,21 @@ def with_nodes(log_id: int, work: Callable[[merkle.Read], Made]) -> Made:
     """
     wanted: list[tuple[int, int]] = []
 
-    def ask(level: int, index: int) -> bytes:
+    def record_needed_node(level: int, index: int) -> bytes:
         """Record that this Merkle node is needed and return a dummy hash, for the dry run."""
         wanted.append((level, index))
         return bytes(merkle.HASH_BYTES)
 
-    work(ask)
+    work(record_needed_node)
     by_level: dict[int, set[int]] = defaultdict(set)
     for level, index in wanted:
         by_level[level].add(index)
     # One key lookup per level: a list of (level, index) pairs would make SQLite scan the entire log.
-    each = (
-        and_(LogNode.log_id == log_id, LogNode.level == level, LogNode.index.in_(of))
-        for level, of in by_level.items()
+    conditions = (
+        and_(LogNode.log_id == log_id, LogNode.level == level, LogNode.index.in_(indexes))
+        for level, indexes in by_level.items()
     )
-    query = select(LogNode.level, LogNode.index, LogNode.hash).where(or_(false(), *each))
+    query = select(LogNode.level, LogNode.index, LogNode.hash).where(or_(false(), *conditions))
     nodes = {(row[0], row[1]): row[2] for row in db.session.execute(query)} if wanted else {}
     return work(lambda level, index: nodes[level, index])
 
@@ -355,7 +355,7 @@ def lot_codes(lot_id: int) -> Sequence[tuple[str, int | None]]:
     if db.session.get_one(Lot, lot_id).drawn_at is None:
         return [(code, None) for code in population.of_lot(lot_id)]
     query = select(LotPlace.code, LotPlace.rank).where(LotPlace.lot_id == lot_id)
-    return [(r[0], r[1]) for r in db.session.connection().execute(query.order_by(LotPlace.rank))]
+    return [(row[0], row[1]) for row in db.session.connection().execute(query.order_by(LotPlace.rank))]
 
 
 def lot_entries(lot: Lot) -> Sequence[LogEntry]:

@@ -65,25 +65,25 @@ def page(would: Sequence[WouldPublish], changed: bool, fields: Sequence[tuple[st
 
 def shown(would: Sequence[WouldPublish]) -> list[Shown]:
     """Format prospective log entries for display on a preview page."""
-    return [_shown(one) for one in would]
+    return [_shown(publication) for publication in would]
 
 
-def _shown(one: WouldPublish) -> Shown:
+def _shown(publication: WouldPublish) -> Shown:
     """Format one prospective log entry for the preview page, omitting the facts of a random draw."""
-    first, _dot, rest = one.kind.partition(".")
-    drawn = one.kind.startswith(DRAWN)
-    facts: dict[str, Any] = {} if drawn else dict(one.facts)
-    period = facts.get("period") if first == "notice" and rest in KINDS else None
+    prefix, _dot, rest = publication.kind.partition(".")
+    is_draw = publication.kind.startswith(DRAWN)
+    facts: dict[str, Any] = {} if is_draw else dict(publication.facts)
+    period = facts.get("period") if prefix == "notice" and rest in KINDS else None
     ends = period.get("ends_at") if isinstance(period, dict) else None
     return Shown(
-        showing.kind_name(one.kind),
-        one.sentence.chinese(),
+        showing.kind_name(publication.kind),
+        publication.sentence.chinese(),
         datetime.fromisoformat(ends) if ends else None,
         facts_view.overview(facts),
-        showing.content(one.kind, facts),
+        showing.content(publication.kind, facts),
         showing.pack_shown(facts),
-        [_paper(name, media, body) for name, (media, body) in sorted(one.attachments.items())],
-        drawn,
+        [_paper(name, media, body) for name, (media, body) in sorted(publication.attachments.items())],
+        is_draw,
         isinstance(period, dict) and bool(period.get("provisional")),
     )
 

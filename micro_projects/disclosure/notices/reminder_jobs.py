@@ -21,20 +21,20 @@ from micro_projects.kernel.jobs import Due, Job, require_due
 END, SHEET, BOX, CLOCK = "notice.remind_end", "notice.remind_sheet", "notice.remind_box", "objection.remind"
 
 
-def _unsent(job: str, since: Mapping[str, datetime]) -> Iterator[Due]:
-    """Yield a job item for each reminder in `since` (due times by key) that `job` has not yet sent."""
-    sent = queries.done(job, since)
-    return (Due(key, at) for key, at in since.items() if key not in sent)
+def _unsent(job: str, due_times: Mapping[str, datetime]) -> Iterator[Due]:
+    """Yield a job item for each reminder in `due_times` (due times by key) that `job` has not yet sent."""
+    sent = queries.done(job, due_times)
+    return (Due(key, at) for key, at in due_times.items() if key not in sent)
 
 
 def ending(now: datetime) -> Iterator[Due]:
     """Yield a reminder item for each notice about to end. An extended notice gets a new reminder."""
-    found = {
-        f"{n.id}:{n.ends_at.isoformat()}": n.ends_at - queries.BEFORE
-        for n in queries.ending(now)
-        if n.ends_at
+    due_times = {
+        f"{notice.id}:{notice.ends_at.isoformat()}": notice.ends_at - queries.BEFORE
+        for notice in queries.ending(now)
+        if notice.ends_at
     }
-    return _unsent(END, found)
+    return _unsent(END, due_times)
 
 
 def remind_of_end(due: Due, now: datetime) -> None:
@@ -46,13 +46,13 @@ def remind_of_end(due: Due, now: datetime) -> None:
 
 def sheets(now: datetime) -> Iterator[Due]:
     """Yield a reminder item for each notice still on no board at 09:00 on its first working day."""
-    found = {}
+    due_times = {}
     for notice in queries.unposted(now):
         calendar = places.edition(notice.calendar_version)
         morning = calendar_rules.add_working_days(notice.posted_at, 1, calendar) - queries.MORNING
         if morning <= now:
-            found[str(notice.id)] = morning
-    return _unsent(SHEET, found)
+            due_times[str(notice.id)] = morning
+    return _unsent(SHEET, due_times)
 
 
 def remind_of_sheet(due: Due, now: datetime) -> None:
@@ -62,12 +62,12 @@ def remind_of_sheet(due: Due, now: datetime) -> None:
 
 def boxes(now: datetime) -> Iterator[Due]:
     """Yield a reminder item for each notice whose letter box must be checked by noon."""
-    found = {
-        f"{n.id}:{n.gate_confirmed_at.isoformat()}": n.gate_confirmed_at - queries.BEFORE_NOON
-        for n in queries.unconfirmed(now)
-        if n.gate_confirmed_at
+    due_times = {
+        f"{notice.id}:{notice.gate_confirmed_at.isoformat()}": notice.gate_confirmed_at - queries.BEFORE_NOON
+        for notice in queries.unconfirmed(now)
+        if notice.gate_confirmed_at
     }
-    return _unsent(BOX, found)
+    return _unsent(BOX, due_times)
 
 
 def remind_of_box(due: Due, now: datetime) -> None:
@@ -77,36 +77,38 @@ def remind_of_box(due: Due, now: datetime) -> None:
 
 def clocks(now: datetime) -> Iterator[Due]:
     """Yield a reminder item for each objection whose handling or appeal deadline is near."""
-    found = {
-        f"{o.id}:{o.due_at.isoformat()}": o.due_at - queries.BEFORE
-        for o in queries.running_out(now)
-        if o.due_at
+    due_times = {
+        f"{objection.id}:{objection.due_at.isoformat()}": objection.due_at - queries.BEFORE
+        for objection in queries.running_out(now)
+        if objection.due_at
     }
-    return _unsent(CLOCK, found)
+    return _unsent(CLOCK, due_times)
 
 
 def remind_of_clock(due: Due, now: datetime) -> None:
     """Remind whoever must act next on an objection: its handler, panel members yet to vote, or the objector."""
-    one = db.session.get_one(Objection, int(due.key.split(":")[0]))
-    require_due(one.state in OPEN_STATES and one.due_at == due.due_at + queries.BEFORE)
-    if one.state == "rejected":
-        reminder_notifications.appeal([one.person_id], one, now)
+    objection = db.session.get_one(Objection, int(due.key.split(":")[0]))
+    require_due(objection.state in OPEN_STATES and objection.due_at == due.due_at + queries.BEFORE)
+    if objection.state == "rejected":
+        reminder_notifications.appeal([objection.person_id], objection, now)
         return
-    notice = objections.notice_of(one)
-    if one.office == "panel":
-        waiting = [seat.person_id for seat in objections.panel(one) if seat.voted_at is None]
-        reminder_notifications.handle([who for who in waiting if _holds(who, one, notice, now)], one, now)
-    elif one.handler_id is not None and _holds(one.handler_id, one, notice, now):
-        reminder_notifications.handle([one.handler_id], one, now)
+    notice = objections.notice_of(objection)
+    if objection.office == "panel":
+        waiting = [seat.person_id for seat in objections.panel(objection) if seat.voted_at is None]
+        reminder_notifications.handle(
+            [person_id for person_id in waiting if _holds(person_id, objection, notice, now)], objection, now
+        )
+    elif objection.handler_id is not None and _holds(objection.handler_id, objection, notice, now):
+        reminder_notifications.handle([objection.handler_id], objection, now)
     else:  # no impartial handler, or they have left: alert the officers
         officers, districts = objections.holders(notice.path, now)
-        reminder_notifications.nobody([*officers, *districts], one, now)
+        reminder_notifications.nobody([*officers, *districts], objection, now)
 
 
-def _holds(person_id: int, one: Objection, notice: Notice, now: datetime) -> bool:
+def _holds(person_id: int, objection: Objection, notice: Notice, now: datetime) -> bool:
     """Return whether the person is currently entitled to decide the objection."""
-    who = people.actor(person_id, now)
-    return who is not None and deciding.holds(who, one, notice)
+    actor = people.actor(person_id, now)
+    return actor is not None and deciding.holds(actor, objection, notice)
 
 
 def _notice(due: Due) -> Notice:

@@ -37,16 +37,16 @@ def ending(notice: Notice, now: datetime) -> None:
 def sheet(notice: Notice, now: datetime) -> None:
     """Remind the community workers that a notice is not yet posted on a board."""
     midnight = datetime.combine(now.astimezone(ZONE).date() + timedelta(days=1), time(), ZONE)
-    told = build_message(
+    message = build_message(
         SHEET, notice=notice.code, until=midnight
     )  # `until` defines "today" for delayed delivery
-    send_notification(_workers(notice, now), told, f"/notices/{notice.code}/report", now)
+    send_notification(_workers(notice, now), message, f"/notices/{notice.code}/report", now)
 
 
 def box(notice: Notice, now: datetime) -> None:
     """Remind the community workers to check a notice's letter box."""
-    told = build_message(BOX, notice=notice.code, until=notice.gate_confirmed_at)
-    send_notification(_workers(notice, now), told, f"/notices/{notice.code}", now)
+    message = build_message(BOX, notice=notice.code, until=notice.gate_confirmed_at)
+    send_notification(_workers(notice, now), message, f"/notices/{notice.code}", now)
 
 
 def handle(people: Iterable[int], one: Objection, now: datetime) -> None:
@@ -64,13 +64,16 @@ def nobody(people: Iterable[int], one: Objection, now: datetime) -> None:
     _about(people, NOBODY, one, now)
 
 
-def _about(people: Iterable[int], msgid: str, one: Objection, now: datetime, **more: bool) -> None:
+def _about(people: Iterable[int], msgid: str, objection: Objection, now: datetime, **more: bool) -> None:
     """Send `people` the reminder `msgid` with an objection's code and deadline."""
     send_notification(
-        people, build_message(msgid, code=one.code, due=one.due_at, **more), f"/objections/{one.code}", now
+        people,
+        build_message(msgid, code=objection.code, due=objection.due_at, **more),
+        f"/objections/{objection.code}",
+        now,
     )
 
 
 def _workers(notice: Notice, now: datetime) -> set[int]:
     """Return the ids of the community workers responsible for a notice's area."""
-    return {h.person_id for h in holders(notice.path, now, ("worker",))}
+    return {holder.person_id for holder in holders(notice.path, now, ("worker",))}

@@ -75,7 +75,7 @@ def running_out(now: datetime) -> Sequence[Objection]:
 
 def done(job: str, keys: Iterable[str]) -> set[str]:
     """Return those of `keys` that the scheduled job `job` has already processed."""
-    asked = list(keys)
-    if not asked:
+    key_list = list(keys)
+    if not key_list:
         return set()
-    return set(db.session.scalars(select(DueWork.key).where(DueWork.job == job, DueWork.key.in_(asked))))
+    return set(db.session.scalars(select(DueWork.key).where(DueWork.job == job, DueWork.key.in_(key_list))))

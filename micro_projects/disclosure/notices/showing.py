@@ -74,16 +74,16 @@ def state(notice: Notice, subjects: Sequence[InNotice], reported: bool, now: dat
     )
     first_day = calendar_rules.add_working_days(notice.posted_at, 1, places.edition(notice.calendar_version))
     unposted = notice.ends_at is not None and not reported and now >= first_day
-    waiting = [s for s in subjects if s.released_at is None]
+    waiting = [subject for subject in subjects if subject.released_at is None]
     if notice.ends_at is None:
-        word = "none"
+        status = "none"
     elif now < notice.ends_at:
-        word = "running"
-    elif any(s.open for s in subjects):
-        word = "held"
+        status = "running"
+    elif any(subject.open for subject in subjects):
+        status = "held"
     else:
-        word = "waiting" if waiting else "open"
-    return State(word, gate, unposted)
+        status = "waiting" if waiting else "open"
+    return State(status, gate, unposted)
 
 
 def content(kind: str, facts: Mapping[str, Any]) -> Block:
@@ -104,12 +104,15 @@ class PackShown(NamedTuple):
 
 def pack_shown(facts: Mapping[str, Any]) -> PackShown | None:
     """Return the cycle rules in an entry's facts, formatted for display, or None if there are none."""
-    pack = facts.get("pack")
-    if not pack:
+    ruleset = facts.get("pack")
+    if not ruleset:
         return None
-    before = cycles.before_code(str(facts.get("cycle", "")))
+    previous_cycle = cycles.before_code(str(facts.get("cycle", "")))
     return PackShown(
-        pack_table.parts(Pack.said(pack), frozenset(pack), before.pack if before else None), before
+        pack_table.parts(
+            Pack.said(ruleset), frozenset(ruleset), previous_cycle.pack if previous_cycle else None
+        ),
+        previous_cycle,
     )
 
 

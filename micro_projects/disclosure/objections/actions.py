@@ -59,10 +59,10 @@ def file_objection(by: Actor, notice: Notice, said: Said, now: datetime) -> Obje
     """
     permit(by, "objection.file", notice.place_id, notice.path)
     _require_period(notice, now)
-    today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
-    require(today < rules.MOST_A_DAY, rules.TOO_MANY, count=today)
-    standing = standing_of(by, notice, said.affected)
-    return _receive(by, notice, said, by.id, by.name, "web", standing, now, now)
+    filed_today = filing_queries.filed_since(notice.id, by.id, rules.day_began(now, ZONE))
+    require(filed_today < rules.MOST_A_DAY, rules.TOO_MANY, count=filed_today)
+    legal_standing = standing_of(by, notice, said.affected)
+    return _receive(by, notice, said, by.id, by.name, "web", legal_standing, now, now)
 
 
 def standing_of(by: Actor, notice: Notice, affected: str = "") -> str:
@@ -90,14 +90,14 @@ def enter_objection(
     """
     permit(by, "objection.enter", notice.place_id, notice.path)
     require(notice.ends_at is not None, rules.NO_PERIOD)
-    received = now
+    received_at = now
     if box_on is None:
         _require_period(notice, now)
     else:
         today = now.astimezone(ZONE).date()
-        received = rules.in_box_at(box_on, now, ZONE)
-        timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received)
-        require(box_on > today or not _owed(notice, received, now), DAYS_OWED)
+        received_at = rules.in_box_at(box_on, now, ZONE)
+        timely = box_on <= today and rules.running(notice.posted_at, notice.ends_at, received_at)
+        require(box_on > today or not _owed(notice, received_at, now), DAYS_OWED)
         require(timely, rules.BOX_DATE, posted=notice.posted_at, ends=notice.ends_at)
         if said.subject and disclosure_hooks.find_merge_target.is_implemented(said.subject.kind):
             said = replace(
@@ -108,20 +108,22 @@ def enter_objection(
     if person_id is None:
         person_id = people_actions.add_person(by, name, now, phone=phone, objector=notice.code).id
     entry = people_queries.entry_of(person_id)
-    standing = rules.standing(entry is not None and entry.place_id == notice.place_id, False, said.affected)
-    shown = people_queries.names([person_id])[person_id]
+    legal_standing = rules.standing(
+        entry is not None and entry.place_id == notice.place_id, False, said.affected
+    )
+    public_name = people_queries.names([person_id])[person_id]
     channel = "letter" if box_on else "counter"
-    return _receive(by, notice, said, person_id, shown, channel, standing, received, now)
+    return _receive(by, notice, said, person_id, public_name, channel, legal_standing, received_at, now)
 
 
-def _moved_on(notice: Notice, about: Subject | None) -> bool:
+def _moved_on(notice: Notice, subject: Subject | None) -> bool:
     """Return whether it is too late to enter an objection because its subject has gone on to the next step."""
     # no eligible proposals: only the cycle can move on
     if notice.kind == "D1" and not notices.subjects(notice.id):
         return cycles.by_id(notice.cycle_id).state == "ended"
     if notice.kind == "E7":  # suspensions are independent: only its own correction replaces one
         notice = corrections.corrected_by(notice, queries.owner_row(notice).id) or notice
-    return queries.moved_on(notice.id, about.id if about else None)
+    return queries.moved_on(notice.id, subject.id if subject else None)
 
 
 def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
@@ -132,8 +134,8 @@ def withdraw(by: Actor, objection: Objection, now: datetime) -> None:
     objection.due_at = None
     handling.disclose_step(objection, notice, "objection.withdrawn", WITHDRAWN, now)
     panel = queries.panel(objection) if objection.panel_lot_id else []
-    waited = {objection.handler_id, *(seat.person_id for seat in panel), *handling.with_part(objection)}
-    notifications.about(waited - {objection.person_id}, WITHDRAWN, objection.code, now)
+    recipients = {objection.handler_id, *(seat.person_id for seat in panel), *handling.with_part(objection)}
+    notifications.about(recipients - {objection.person_id}, WITHDRAWN, objection.code, now)
 
 
 def accept(by: Actor, objection: Objection, now: datetime) -> None:
@@ -165,8 +167,8 @@ def appeal(by: Actor, objection: Objection, text: str, now: datetime) -> None:
     handling.assign(by, objection, notice, now)
     msgid = APPEALED[objection.office]
     handling.disclose_step(objection, notice, "objection.appealed", msgid, now, due=objection.due_at)
-    told = {"due": objection.due_at, "private": objection.shielded}
-    notifications.about([objection.person_id], notifications.APPEALED, objection.code, now, **told)
+    params = {"due": objection.due_at, "private": objection.shielded}
+    notifications.about([objection.person_id], notifications.APPEALED, objection.code, now, **params)
 
 
 def _require_period(notice: Notice, now: datetime) -> None:
@@ -176,11 +178,11 @@ def _require_period(notice: Notice, now: datetime) -> None:
     require(rules.running(notice.posted_at, notice.ends_at, now), rules.PERIOD_OVER, ends=notice.ends_at)
 
 
-def _owed(notice: Notice, received: datetime, now: datetime) -> bool:
+def _owed(notice: Notice, received_at: datetime, now: datetime) -> bool:
     """Return whether an objection letter was received after the notice's end while an extension of that end is
     still pending.
     """
-    return notice.ends_at is not None and notice.ends_at <= received and gains_days(notice, now)
+    return notice.ends_at is not None and notice.ends_at <= received_at and gains_days(notice, now)
 
 
 def _by_objector(by: Actor, act: str, objection: Objection, notice: Notice) -> int | None:
@@ -191,45 +193,45 @@ def _by_objector(by: Actor, act: str, objection: Objection, notice: Notice) -> i
     permit(by, act, notice.place_id, notice.path)
     if by.id == objection.person_id:
         return None
-    entered = objection.channel != "web" and may(by, "objection.enter", notice.place_id, notice.path)
-    require(entered, rules.NOT_OBJECTOR)
+    is_helper = objection.channel != "web" and may(by, "objection.enter", notice.place_id, notice.path)
+    require(is_helper, rules.NOT_OBJECTOR)
     return objection.person_id
 
 
 def _receive(
     by: Actor,
     notice: Notice,
-    said: Said,
+    content: Said,
     person_id: int,
-    shown: str,
+    public_name: str,
     channel: str,
-    standing: str,
-    received: datetime,
+    legal_standing: str,
+    received_at: datetime,
     now: datetime,
 ) -> Objection:
     """Validate, store, assign and publish a new objection, notify those involved and return it."""
-    about = said.subject.id if said.subject else None
-    require(about is None or filing_queries.in_notice(notice.id, about), rules.NOT_IN_NOTICE)
-    if said.subject and said.subject.kind == rules.WHOLE:
-        about = None
-    require(standing, rules.SAY_HOW)
-    same = filing_queries.open_of_person(notice.id, person_id, about)
-    require(same is None or not same.shielded or by.id == person_id, rules.NOT_ENTERED)
-    require(same is None, rules.ALREADY_OPEN, code=same.code if same else "")
+    subject_id = content.subject.id if content.subject else None
+    require(subject_id is None or filing_queries.in_notice(notice.id, subject_id), rules.NOT_IN_NOTICE)
+    if content.subject and content.subject.kind == rules.WHOLE:
+        subject_id = None
+    require(legal_standing, rules.SAY_HOW)
+    duplicate = filing_queries.open_of_person(notice.id, person_id, subject_id)
+    require(duplicate is None or not duplicate.shielded or by.id == person_id, rules.NOT_ENTERED)
+    require(duplicate is None, rules.ALREADY_OPEN, code=duplicate.code if duplicate else "")
     number = filing_queries.next_number(notice.id)
     objection = Objection(
         code=f"{notice.code}-O{number}",
         number=number,
         notice_id=notice.id,
-        subject_id=about,
+        subject_id=subject_id,
         person_id=person_id,
-        shielded=said.shielded,
-        objector=SHIELDED if said.shielded else shown,
-        standing=standing,
-        affected=said.affected,
+        shielded=content.shielded,
+        objector=SHIELDED if content.shielded else public_name,
+        standing=legal_standing,
+        affected=content.affected,
         channel=channel,
-        text=said.text,
-        received_at=received,
+        text=content.text,
+        received_at=received_at,
         entered_at=now,
         level=0,
         office="officer",
@@ -239,7 +241,7 @@ def _receive(
     db.session.add(objection)
     db.session.flush()
     handling.assign(by, objection, notice, now)
-    msgid = RECEIVED_PROCEDURE if about is None else RECEIVED
+    msgid = RECEIVED_PROCEDURE if subject_id is None else RECEIVED
     handling.disclose_step(objection, notice, "objection.received", msgid, now, due=objection.due_at)
     behalf = person_id if by.id != person_id else None
     ref = Subject("objection", objection.id)
@@ -247,7 +249,12 @@ def _receive(
         by, "objection.receive", ref, now, on_behalf_of=behalf, objection=objection.code
     )
     notifications.about(
-        [person_id], notifications.RECEIVED, objection.code, now, due=objection.due_at, private=said.shielded
+        [person_id],
+        notifications.RECEIVED,
+        objection.code,
+        now,
+        due=objection.due_at,
+        private=content.shielded,
     )
     row = handling.subject_row(objection, notice)
     notifications.held(

@@ -34,8 +34,10 @@ _UNDECIDED = Objection.state.in_(("received", "acknowledged"))
 
 def subjects(objections: Sequence[Objection]) -> Sequence[SubjectRow]:
     """Return the subjects of these objections to one notice; all its subjects if any is against the procedure."""
-    named = [one.subject_id for one in objections]
-    return db.session.scalars(*_select_subjects(objections[0].notice_id, named, whole=None in named)).all()
+    subject_ids = [objection.subject_id for objection in objections]
+    return db.session.scalars(
+        *_select_subjects(objections[0].notice_id, subject_ids, whole=None in subject_ids)
+    ).all()
 
 
 @built_once
@@ -50,9 +52,14 @@ def _select_subjects(notice_id: int, named: Sequence[int | None], *, whole: bool
 
 def took_part(objections: Sequence[Objection], people: Sequence[int]) -> set[int]:
     """Return those of `people` who acted on these objections' subjects or decided one at an earlier level."""
-    ids, named = [one.id for one in objections], [one.subject_id for one in objections]
-    asked = _select_took_part(objections[0].notice_id, ids, named, list(people), whole=None in named)
-    return {p for p in db.session.scalars(*asked) if p is not None}
+    ids, subject_ids = (
+        [objection.id for objection in objections],
+        [objection.subject_id for objection in objections],
+    )
+    statement = _select_took_part(
+        objections[0].notice_id, ids, subject_ids, list(people), whole=None in subject_ids
+    )
+    return {person_id for person_id in db.session.scalars(*statement) if person_id is not None}
 
 
 @built_once
@@ -84,28 +91,28 @@ def has_part(person_id: int) -> ColumnElement[bool]:
     This means an interest in its subject or, unless a panel has it, being the handler and having acted on the
     subject.
     """
-    of, whole = NoticeSubject.subject_id, Objection.subject_id.is_(None)
+    subject_id, is_procedural = NoticeSubject.subject_id, Objection.subject_id.is_(None)
     interests = [
-        disclosure_hooks.select_has_interest(kind, person_id, of)
+        disclosure_hooks.select_has_interest(kind, person_id, subject_id)
         for kind in disclosure_hooks.select_has_interest.kinds()
     ]
     interest = exists().where(
         NoticeSubject.notice_id == Objection.notice_id,
-        or_(whole, Objection.subject_id == of),
+        or_(is_procedural, Objection.subject_id == subject_id),
         or_(false(), *interests),
     )
     acted = _acted_on(person_id)
-    did = case(
-        (whole, Objection.notice_id.in_(acted.with_only_columns(NoticeSubject.notice_id))),
+    has_acted = case(
+        (is_procedural, Objection.notice_id.in_(acted.with_only_columns(NoticeSubject.notice_id))),
         else_=tuple_(Objection.notice_id, Objection.subject_id).in_(acted),
     )
-    return or_(interest.correlate(Objection), and_(Objection.office != "panel", did))
+    return or_(interest.correlate(Objection), and_(Objection.office != "panel", has_acted))
 
 
 def handlers() -> list[int]:
     """Return the ids of everyone assigned an undecided objection."""
     query = select(Objection.handler_id).where(_UNDECIDED).distinct()
-    return [one for one in db.session.scalars(query) if one is not None]
+    return [handler_id for handler_id in db.session.scalars(query) if handler_id is not None]
 
 
 def set_aside(person_id: int) -> Sequence[Objection]:
@@ -121,8 +128,8 @@ def _set_aside(person_id: Any) -> Select[Objection]:
 
 def _acted_on(person_id: int) -> Select[int, int]:
     """Return a query for the (notice, subject) pairs a person acted on, in notices whose objections they handle."""
-    held = get_alias(Objection, "held")
-    notices = select(held.notice_id).where(held.handler_id == person_id, held.state.in_(OPEN))
+    handled = get_alias(Objection, "held")
+    notices = select(handled.notice_id).where(handled.handler_id == person_id, handled.state.in_(OPEN))
     acted = exists().where(
         JournalEntry.subject_id == NoticeSubject.subject_id,
         JournalEntry.subject_kind == SubjectRow.kind,
@@ -159,15 +166,19 @@ def let_go() -> ColumnElement[datetime | None]:
     """Return a SQL expression for when a notice, or a later one replacing it, released its hold on a subject
     (`NoticeSubject`); NULL if neither has.
     """
-    later, of = get_alias(Notice, "later"), get_alias(NoticeSubject, "of_later")
-    instead = (
-        select(func.min(of.released_at))
-        .join(later, later.id == of.notice_id)
-        .where(of.subject_id == NoticeSubject.subject_id, later.kind == Notice.kind, later.id > Notice.id)
+    later, later_subject = get_alias(Notice, "later"), get_alias(NoticeSubject, "of_later")
+    later_release = (
+        select(func.min(later_subject.released_at))
+        .join(later, later.id == later_subject.notice_id)
+        .where(
+            later_subject.subject_id == NoticeSubject.subject_id,
+            later.kind == Notice.kind,
+            later.id > Notice.id,
+        )
         .where(~gate_to_come())  # a second suspension does not replace the first
         .correlate(Notice, NoticeSubject)
     )
-    return func.coalesce(NoticeSubject.released_at, instead.scalar_subquery())
+    return func.coalesce(NoticeSubject.released_at, later_release.scalar_subquery())
 
 
 def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
@@ -190,7 +201,7 @@ def _follows_from_upholding(notice_id: Any) -> ColumnElement[bool]:
     )
 
 
-def _borne(notice_id: int, named: Sequence[int | None], whole: bool) -> Select[int]:
-    """Return a query for the ids of a notice's subjects in `named`, or all of them if `whole`."""
+def _borne(notice_id: int, subject_ids: Sequence[int | None], all_subjects: bool) -> Select[int]:
+    """Return a query for the ids of a notice's subjects in `subject_ids`, or all of them if `all_subjects`."""
     query = select(NoticeSubject.subject_id).where(NoticeSubject.notice_id == notice_id)
-    return query if whole else query.where(NoticeSubject.subject_id.in_(named))
+    return query if all_subjects else query.where(NoticeSubject.subject_id.in_(subject_ids))

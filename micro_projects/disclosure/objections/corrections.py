@@ -34,28 +34,35 @@ def corrected_each(notice: Notice, subject_ids: Sequence[int]) -> dict[int, Noti
         .order_by(Notice.id)
     )
     rows = db.session.execute(query).all()
-    every = {notice, *(row[1] for row in rows)}
-    decided = _upheld_at(every) if any(one.log_id != notice.log_id for one in every) else set()
-    chains: dict[int, list[list[Notice]]] = {one: [] for one in subject_ids}
+    all_notices = {notice, *(row[1] for row in rows)}
+    upheld_times = (
+        _upheld_at(all_notices) if any(other.log_id != notice.log_id for other in all_notices) else set()
+    )
+    chains: dict[int, list[list[Notice]]] = {key: [] for key in subject_ids}
     for subject_id, later, corrects in rows:
         for chain in reversed(chains[subject_id]):
             if any(
-                (one.id, later.posted_at) in decided
-                if one.log_id != later.log_id
-                else one.log_index == corrects
-                for one in chain
+                (earlier.id, later.posted_at) in upheld_times
+                if earlier.log_id != later.log_id
+                else earlier.log_index == corrects
+                for earlier in chain
             ):
                 chain.append(later)
                 break
         else:
             chains[subject_id].append([later])
-    return {one: chain[-1] for one, its in chains.items() for chain in its if notice in chain[:-1]}
+    return {
+        key: chain[-1]
+        for key, subject_chains in chains.items()
+        for chain in subject_chains
+        if notice in chain[:-1]
+    }
 
 
 def _upheld_at(notices: Iterable[Notice]) -> set[tuple[int, datetime | None]]:
     """Return (notice id, decision time) of the factual objections upheld against these notices."""
     query = select(Objection.notice_id, Objection.decided_at).where(
-        Objection.notice_id.in_([one.id for one in notices]), Objection.outcome == "fact"
+        Objection.notice_id.in_([notice.id for notice in notices]), Objection.outcome == "fact"
     )
     return {(row[0], row[1]) for row in db.session.execute(query)}
 
@@ -68,7 +75,7 @@ def said_before(
         Objection.notice_id == notice.id,
         upheld(subject_id),
         Objection.decided_at <= objection.decided_at,
-        Objection.id.not_in([one.id for one in (objection, *together)]),
+        Objection.id.not_in([excluded.id for excluded in (objection, *together)]),
     )
-    own = (objection.answer or "").strip()
-    return any((answer or "").strip() == own for answer in db.session.scalars(answers))
+    reply = (objection.answer or "").strip()
+    return any((answer or "").strip() == reply for answer in db.session.scalars(answers))

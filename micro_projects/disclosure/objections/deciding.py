@@ -78,20 +78,27 @@ def acknowledge_together(by: Actor, chosen: Sequence[Objection], now: datetime) 
     Raises `Refused` unless the actor handles them all and has no conflict of interest.
     """
     require(chosen, rules.NONE_CHOSEN)
-    for _, same in groupby(chosen, lambda one: one.notice_id):
-        some = list(same)
-        notice = queries.notice_of(some[0])
+    for _, group in groupby(chosen, lambda objection: objection.notice_id):
+        objections = list(group)
+        notice = queries.notice_of(objections[0])
         permit(by, "objection.acknowledge", notice.place_id, notice.path)
-        about = _require_holds(by, some, notice, "acknowledge")
+        subjects = _require_holds(by, objections, notice, "acknowledge")
         due = places.due_after(now, handling.pack_of(notice).decide_days)
-        _set(some, due_at=due)
-        journal.move_all(some, rules.MACHINE, "acknowledge", by=by, at=now)
-        with _told_together(some, about):
-            for one in some:
-                row = about[one.subject_id].row
-                handling.disclose_step(one, notice, "objection.acknowledged", TAKEN_UP, now, row=row, due=due)
+        _set(objections, due_at=due)
+        journal.move_all(objections, rules.MACHINE, "acknowledge", by=by, at=now)
+        with _told_together(objections, subjects):
+            for objection in objections:
+                row = subjects[objection.subject_id].row
+                handling.disclose_step(
+                    objection, notice, "objection.acknowledged", TAKEN_UP, now, row=row, due=due
+                )
                 notifications.about(
-                    [one.person_id], notifications.ACKNOWLEDGED, one.code, now, due=due, private=one.shielded
+                    [objection.person_id],
+                    notifications.ACKNOWLEDGED,
+                    objection.code,
+                    now,
+                    due=due,
+                    private=objection.shielded,
                 )
 
 
@@ -103,30 +110,30 @@ def decide_together(by: Actor, chosen: Sequence[Objection], outcome: str, answer
     """
     require(chosen, rules.NONE_CHOSEN)
     notice = queries.notice_of(chosen[0])
-    require(all(one.notice_id == notice.id for one in chosen), rules.NONE_CHOSEN)
+    require(all(objection.notice_id == notice.id for objection in chosen), rules.NONE_CHOSEN)
     permit(by, "objection.decide", notice.place_id, notice.path)
-    require(all(one.office != "panel" for one in chosen), rules.PANEL_VOTES)
-    about = _require_holds(by, chosen, notice, "uphold")
-    _close(by, chosen, notice, about, outcome, answer, now)
+    require(all(objection.office != "panel" for objection in chosen), rules.PANEL_VOTES)
+    subjects = _require_holds(by, chosen, notice, "uphold")
+    _close(by, chosen, notice, subjects, outcome, answer, now)
 
 
 def vote(by: Actor, objection: Objection, outcome: str, answer: str, now: datetime) -> None:
     """Record a panel member's vote on an objection. A majority decides it; a full split draws a new panel."""
     notice = queries.notice_of(objection)
     permit(by, "objection.vote", notice.place_id, notice.path)
-    about = _require_holds(by, [objection], notice, "uphold")
+    subjects = _require_holds(by, [objection], notice, "uphold")
     _require_sound(notice, outcome, answer)
     panel = queries.panel(objection)
-    own = next(seat for seat in panel if seat.person_id == by.id)
-    require(own.voted_at is None, rules.VOTED)
-    own.outcome, own.answer, own.voted_at = outcome, answer, now
+    own_seat = next(seat for seat in panel if seat.person_id == by.id)
+    require(own_seat.voted_at is None, rules.VOTED)
+    own_seat.outcome, own_seat.answer, own_seat.voted_at = outcome, answer, now
     db.session.flush()
     journal.write_audit_entry(by, "objection.vote", Subject("objection", objection.id), now, outcome=outcome)
-    cast = [seat for seat in panel if seat.voted_at is not None]
-    agreed = rules.panel_outcome([seat.outcome or "" for seat in cast], len(panel))
+    votes = [seat for seat in panel if seat.voted_at is not None]
+    agreed = rules.panel_outcome([seat.outcome or "" for seat in votes], len(panel))
     if agreed:
-        _close(by, [objection], notice, about, agreed, _joined(cast, agreed), now)
-    elif len(cast) == len(panel):
+        _close(by, [objection], notice, subjects, agreed, _joined(votes, agreed), now)
+    elif len(votes) == len(panel):
         handling.disclose_step(objection, notice, "objection.undecided", SPLIT, now)
         handling.assign(by, objection, notice, now, after="panel")
 
@@ -150,17 +157,19 @@ def escalate(by: Actor, objection: Objection, now: datetime) -> None:
     late = objection.state in ("received", "acknowledged") and objection.due_at is not None
     require(late and objection.due_at is not None and objection.due_at <= now, rules.NOT_DUE)
     office, handler, due = objection.office, objection.handler_id, objection.due_at
-    held = handler is not None or office == "panel"  # otherwise no handler could be found earlier
-    found = handling.find(objection, notice, now, office if held else "", {handler} if handler else set())
+    was_assigned = handler is not None or office == "panel"  # otherwise no handler could be found earlier
+    assignment = handling.find(
+        objection, notice, now, office if was_assigned else "", {handler} if handler else set()
+    )
     msgid = OVERDUE[office]
-    if not found.handler and not found.members:
+    if not assignment.handler and not assignment.members:
         msgid = NOBODY
-    elif found.handler and not held:
+    elif assignment.handler and not was_assigned:
         msgid = SOMEBODY
-    elif found.members and office == "panel" and not queries.panel(objection):
+    elif assignment.members and office == "panel" and not queries.panel(objection):
         msgid = UNDRAWN
     handling.disclose_step(objection, notice, "objection.overdue", msgid, now, due=due)
-    handling.hand_to(by, objection, notice, found, now)
+    handling.hand_to(by, objection, notice, assignment, now)
     journal.write_audit_entry(
         by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office
     )
@@ -178,18 +187,20 @@ def replace_handler(by: Actor, objection: Objection, now: datetime) -> None:
     """
     notice, handler = queries.notice_of(objection), objection.handler_id
     permit(by, "objection.escalate", notice.place_id, notice.path)
-    waits = objection.state in ("received", "acknowledged") and handler is not None
-    left = handling.left_behind(now, Objection.id == objection.id)
-    require(waits and (left or handler in handling.barred(objection, [handler or 0])), rules.NOT_DUE)
-    found = handling.find(objection, notice, now, "", set()) if objection.office == "officer" else None
-    if found is None or found.handler is None:
-        found = handling.find(objection, notice, now, "officer", set())
-    handling.hand_to(by, objection, notice, found, now)
+    is_undecided = objection.state in ("received", "acknowledged") and handler is not None
+    has_left = handling.left_behind(now, Objection.id == objection.id)
+    require(
+        is_undecided and (has_left or handler in handling.barred(objection, [handler or 0])), rules.NOT_DUE
+    )
+    assignment = handling.find(objection, notice, now, "", set()) if objection.office == "officer" else None
+    if assignment is None or assignment.handler is None:
+        assignment = handling.find(objection, notice, now, "officer", set())
+    handling.hand_to(by, objection, notice, assignment, now)
     journal.write_audit_entry(
         by, "objection.escalate", Subject("objection", objection.id), now, to=objection.office
     )
-    to_others, to_nobody = (LEFT, NO_SUCCESSOR) if left else (STOOD_ASIDE, NOBODY_LEFT)
-    msgid, due = to_others if found.handler or found.members else to_nobody, objection.due_at
+    to_others, to_nobody = (LEFT, NO_SUCCESSOR) if has_left else (STOOD_ASIDE, NOBODY_LEFT)
+    msgid, due = to_others if assignment.handler or assignment.members else to_nobody, objection.due_at
     handling.disclose_step(objection, notice, "objection.undecided", msgid, now, due=due)
     notifications.about(
         [objection.person_id], msgid, objection.code, now, due=due, private=objection.shielded
@@ -207,19 +218,28 @@ def lapse(by: Actor, objection: Objection, now: datetime) -> None:
     require(due is not None and due <= now, rules.NOT_DUE)
     since = objection.state_since
     until = places.due_after(since, handling.pack_of(notice).appeal_days)
-    if later := making_up.later_appeal(since, until, now):
-        objection.due_at = later
+    if extended_due := making_up.later_appeal(since, until, now):
+        objection.due_at = extended_due
         row = handling.subject_row(objection, notice)
-        about = Subject(row.kind, row.id)
+        subject = Subject(row.kind, row.id)
         journal.write_audit_entry(
-            by, "objection.extend", about, now, code=objection.code, until=later.isoformat()
+            by, "objection.extend", subject, now, code=objection.code, until=extended_due.isoformat()
         )
-        told, why = (
-            (LONGER, notifications.LONGER) if later > until else (HOLIDAYS, notifications.LONGER_BY_HOLIDAYS)
+        log_msgid, notification_msgid = (
+            (LONGER, notifications.LONGER)
+            if extended_due > until
+            else (HOLIDAYS, notifications.LONGER_BY_HOLIDAYS)
         )
-        handling.disclose_step(objection, notice, "objection.extended", told, now, row=row, due=later)
+        handling.disclose_step(
+            objection, notice, "objection.extended", log_msgid, now, row=row, due=extended_due
+        )
         notifications.about(
-            [objection.person_id], why, objection.code, now, due=later, private=objection.shielded
+            [objection.person_id],
+            notification_msgid,
+            objection.code,
+            now,
+            due=extended_due,
+            private=objection.shielded,
         )
         return
     journal.apply_transition(objection, rules.MACHINE, "lapse", by=by, at=now)
@@ -236,17 +256,17 @@ def holds(by: Actor, objection: Objection, notice: Notice) -> bool:
     return objection.handler_id == by.person_id
 
 
-def _require_holds(by: Actor, chosen: Sequence[Objection], notice: Notice, act: str) -> Abouts:
+def _require_holds(by: Actor, objections: Sequence[Objection], notice: Notice, act: str) -> Abouts:
     """Check that `by` may apply the transition `act` to each objection; return each subject's row and interested
     people, by subject id.
 
     Raises `Refused` if they are not the handler, the state is wrong or they have a conflict of interest.
     """
-    require(all(holds(by, one, notice) for one in chosen), rules.NOT_HANDLER)
-    require(all(rules.MACHINE.can(one.state, act) for one in chosen), WRONG_STATE)
-    about = handling.about_each(chosen, notice)
-    require(not has_part(by, chosen, about), rules.TOOK_PART)
-    return about
+    require(all(holds(by, objection, notice) for objection in objections), rules.NOT_HANDLER)
+    require(all(rules.MACHINE.can(objection.state, act) for objection in objections), WRONG_STATE)
+    subjects = handling.about_each(objections, notice)
+    require(not has_part(by, objections, subjects), rules.TOOK_PART)
+    return subjects
 
 
 def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
@@ -254,11 +274,14 @@ def has_part(by: Actor, chosen: Sequence[Objection], about: Abouts) -> bool:
     household has an interest in its subject, or (unless a panel decides) they acted on the subject or decided it
     before.
     """
-    home = with_households([by.id])
-    interested = any(by.id == one.person_id or home & about[one.subject_id].with_part for one in chosen)
+    household = with_households([by.id])
+    interested = any(
+        by.id == objection.person_id or household & about[objection.subject_id].with_part
+        for objection in chosen
+    )
     # having acted on the subject does not bar a panel member
-    alone = [one for one in chosen if one.office != "panel"]
-    return bool(interested or (alone and bearing.took_part(alone, [by.id])))
+    without_panel = [objection for objection in chosen if objection.office != "panel"]
+    return bool(interested or (without_panel and bearing.took_part(without_panel, [by.id])))
 
 
 def _require_sound(notice: Notice, outcome: str, answer: str) -> None:
@@ -267,58 +290,81 @@ def _require_sound(notice: Notice, outcome: str, answer: str) -> None:
     require(answer.strip(), rules.NO_ANSWER)
 
 
-def _joined(cast: list[ObjectionVote], agreed: str) -> str:
-    """Join the written replies of the objection panel members who voted for the `agreed` outcome."""
-    return "\n\n".join(seat.answer or "" for seat in cast if seat.outcome == agreed)
+def _joined(votes: list[ObjectionVote], outcome: str) -> str:
+    """Join the written replies of the objection panel members who voted for the `outcome` outcome."""
+    return "\n\n".join(seat.answer or "" for seat in votes if seat.outcome == outcome)
 
 
 def _close(
     by: Actor,
-    chosen: Sequence[Objection],
+    objections: Sequence[Objection],
     notice: Notice,
-    about: Abouts,
+    subjects: Abouts,
     outcome: str,
     answer: str,
     now: datetime,
 ) -> None:
     """Record and publish the decision on objections, notify those involved and apply any consequences."""
     _require_sound(notice, outcome, answer)
-    for level in sorted({one.level for one in chosen}):
-        _record(by, [one for one in chosen if one.level == level], notice, outcome, answer, now)
-    with _told_together(chosen, about):
-        for one in chosen:
-            _tell(one, notice, about[one.subject_id], now)
-    notifications.pass_on(chosen, notice, now)
+    for level in sorted({objection.level for objection in objections}):
+        _record(
+            by,
+            [objection for objection in objections if objection.level == level],
+            notice,
+            outcome,
+            answer,
+            now,
+        )
+    with _told_together(objections, subjects):
+        for objection in objections:
+            _tell(objection, notice, subjects[objection.subject_id], now)
+    notifications.pass_on(objections, notice, now)
     if outcome != rules.REJECTED:
-        _carry_out(by, chosen, notice, outcome, now)
+        _carry_out(by, objections, notice, outcome, now)
 
 
 def _record(
-    by: Actor, alike: Sequence[Objection], notice: Notice, outcome: str, answer: str, now: datetime
+    by: Actor, objections: Sequence[Objection], notice: Notice, outcome: str, answer: str, now: datetime
 ) -> None:
     """Store the decision on objections at the same level, with the state transition and any appeal deadline."""
-    level, rejected = alike[0].level, outcome == rules.REJECTED
+    level, rejected = objections[0].level, outcome == rules.REJECTED
     act = "uphold" if not rejected else "reject_finally" if level == rules.LAST_LEVEL else "reject"
     due = places.due_after(now, handling.pack_of(notice).appeal_days) if act == "reject" else None
-    _set(alike, outcome=outcome, answer=answer, decided_at=now, due_at=due)
-    journal.move_all(alike, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=level)
-    said = by.id, outcome, answer, bulk.encode_instant(now)
-    rows = [(one.id, level, one.office, *said) for one in alike]
+    _set(objections, outcome=outcome, answer=answer, decided_at=now, due_at=due)
+    journal.move_all(objections, rules.MACHINE, act, by=by, at=now, outcome=outcome, level=level)
+    decision_values = by.id, outcome, answer, bulk.encode_instant(now)
+    rows = [(objection.id, level, objection.office, *decision_values) for objection in objections]
     bulk.insert_rows(ObjectionDecision, "objection_id level office by_id outcome answer at", rows)
 
 
-def _tell(one: Objection, notice: Notice, about: handling.About, now: datetime) -> None:
+def _tell(objection: Objection, notice: Notice, subject: handling.About, now: datetime) -> None:
     """Publish the reply to an objection and notify the objector and the interested people."""
-    final, rejected = one.state == "settled", one.outcome == rules.REJECTED
-    msgid = FINAL if final else DECIDED[one.outcome or ""]
+    final, rejected = objection.state == "settled", objection.outcome == rules.REJECTED
+    msgid = FINAL if final else DECIDED[objection.outcome or ""]
     handling.disclose_step(
-        one, notice, "objection.decided", msgid, now, answer=one.answer, row=about.row, due=one.due_at
+        objection,
+        notice,
+        "objection.decided",
+        msgid,
+        now,
+        answer=objection.answer,
+        row=subject.row,
+        due=objection.due_at,
     )
-    last_word = notifications.FINAL_BY_PANEL if one.office == "panel" else notifications.FINAL
-    told = last_word if final else notifications.REJECTED if rejected else notifications.UPHELD
-    notifications.about([one.person_id], told, one.code, now, due=one.due_at, private=one.shielded)
-    others = about.with_part - {one.person_id}
-    notifications.ended(others, one.code, about.row.code, one.state, now)
+    final_msgid = notifications.FINAL_BY_PANEL if objection.office == "panel" else notifications.FINAL
+    notification_msgid = (
+        final_msgid if final else notifications.REJECTED if rejected else notifications.UPHELD
+    )
+    notifications.about(
+        [objection.person_id],
+        notification_msgid,
+        objection.code,
+        now,
+        due=objection.due_at,
+        private=objection.shielded,
+    )
+    others = subject.with_part - {objection.person_id}
+    notifications.ended(others, objection.code, subject.row.code, objection.state, now)
 
 
 def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: str, now: datetime) -> None:
@@ -332,32 +378,36 @@ def _carry_out(by: Actor, upheld: Sequence[Objection], notice: Notice, outcome: 
         by_kind = {rules.WHOLE: by_kind[rules.WHOLE]}
     for kind, ids in by_kind.items():
         corrected = corrections.corrected_each(notice, ids) if outcome == "fact" else {}
-        borne: dict[Notice, list[int]] = {}
-        for one in ids:
-            if one not in corrected or not corrections.said_before(upheld[0], notice, one, upheld):
-                borne.setdefault(corrected.get(one, notice), []).append(one)
-        for bears, some in borne.items():
+        subjects_by_notice: dict[Notice, list[int]] = {}
+        for subject_id in ids:
+            if subject_id not in corrected or not corrections.said_before(
+                upheld[0], notice, subject_id, upheld
+            ):
+                subjects_by_notice.setdefault(corrected.get(subject_id, notice), []).append(subject_id)
+        for target_notice, subject_ids in subjects_by_notice.items():
             if disclosure_hooks.apply_upheld_objection_in_bulk.is_implemented(kind):
-                disclosure_hooks.apply_upheld_objection_in_bulk(kind, some, bears, outcome, by, now)
+                disclosure_hooks.apply_upheld_objection_in_bulk(
+                    kind, subject_ids, target_notice, outcome, by, now
+                )
                 continue
-            for one in some:
-                disclosure_hooks.apply_upheld_objection(kind, one, bears, outcome, by, now)
+            for subject_id in subject_ids:
+                disclosure_hooks.apply_upheld_objection(kind, subject_id, target_notice, outcome, by, now)
 
 
 def _set(objections: Sequence[Objection], **values: Any) -> None:
     """Set columns on several objections with one UPDATE, and on the loaded objects too."""
-    those = update(Objection).where(Objection.id.in_([one.id for one in objections]))
-    db.session.execute(those.values(values), execution_options={"synchronize_session": False})
-    for one in objections:
+    statement = update(Objection).where(Objection.id.in_([objection.id for objection in objections]))
+    db.session.execute(statement.values(values), execution_options={"synchronize_session": False})
+    for objection in objections:
         for name, value in values.items():
-            attributes.set_committed_value(one, name, value)
+            attributes.set_committed_value(objection, name, value)
 
 
 @contextmanager
-def _told_together(objections: Sequence[Objection], about: Abouts) -> Iterator[None]:
+def _told_together(objections: Sequence[Objection], subjects: Abouts) -> Iterator[None]:
     """Batch the log entries and notifications written in the block if there are several objections."""
     if not objections[1:]:
         yield
         return
-    with many(), batch_notifications(), followers_of([one.row.id for one in about.values()]):
+    with many(), batch_notifications(), followers_of([subject.row.id for subject in subjects.values()]):
         yield

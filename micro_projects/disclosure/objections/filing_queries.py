@@ -33,8 +33,10 @@ def open_of_person(notice_id: int, person_id: int, subject_id: int | None) -> Ob
     query = select(Objection).where(
         Objection.notice_id == notice_id, Objection.person_id == person_id, Objection.state.in_(OPEN)
     )
-    same = Objection.subject_id.is_(None) if subject_id is None else Objection.subject_id == subject_id
-    return db.session.scalar(query.where(same).limit(1))
+    same_subject = (
+        Objection.subject_id.is_(None) if subject_id is None else Objection.subject_id == subject_id
+    )
+    return db.session.scalar(query.where(same_subject).limit(1))
 
 
 def in_notice(notice_id: int, subject_id: int) -> Subject | None:

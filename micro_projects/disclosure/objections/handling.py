@@ -57,7 +57,7 @@ def interested(objection: Objection) -> set[int]:
 
 def with_part(objection: Objection) -> set[int]:
     """Return the ids of people with an interest in an objection's subjects: authors, contractors and relatives."""
-    return parts.in_any(Subject(one.kind, one.id) for one in queries.against(objection))
+    return parts.in_any(Subject(subject.kind, subject.id) for subject in queries.against(objection))
 
 
 class About(NamedTuple):
@@ -70,11 +70,11 @@ class About(NamedTuple):
 def about_each(objections: Sequence[Objection], notice: Notice) -> dict[int | None, About]:
     """Return the subject row and interested people for objections to one notice, keyed by `subject_id`."""
     rows = bearing.subjects(objections)
-    people = parts.of(Subject(one.kind, one.id) for one in rows)
-    found: dict[int | None, About] = {one.id: About(one, people.get(one.id, set())) for one in rows}
-    if any(one.subject_id is None for one in objections):
-        found[None] = About(queries.owner_row(notice), set().union(*people.values()))
-    return found
+    people = parts.of(Subject(row.kind, row.id) for row in rows)
+    subjects: dict[int | None, About] = {row.id: About(row, people.get(row.id, set())) for row in rows}
+    if any(objection.subject_id is None for objection in objections):
+        subjects[None] = About(queries.owner_row(notice), set().union(*people.values()))
+    return subjects
 
 
 def assign(
@@ -127,16 +127,16 @@ def find(objection: Objection, notice: Notice, now: datetime, after: str, withou
     level = rules.LAST_LEVEL if after else objection.level
     if after in ("district", "panel"):
         districts = []
-    out = barred(objection, [*officers, *districts]) | without
-    like = queries.handler_of_like(objection) if level == 0 else None
-    if like in officers:  # related objections go to the same handler
-        officers = [like, *officers]
-    chosen = rules.chosen_handler(level, officers, districts, out)
+    excluded = barred(objection, [*officers, *districts]) | without
+    related_handler = queries.handler_of_like(objection) if level == 0 else None
+    if related_handler in officers:  # related objections go to the same handler
+        officers = [related_handler, *officers]
+    chosen = rules.chosen_handler(level, officers, districts, excluded)
     if chosen or not disclosure_hooks.list_council_members.is_implemented():
         return Found(chosen)
     members = list(disclosure_hooks.list_council_members(notice.place_id))
-    used = queries.earlier_panelists(objection.id)
-    return Found(None, queries.fresh(members, interested(objection), used, rules.PANEL))
+    earlier_panelists = queries.earlier_panelists(objection.id)
+    return Found(None, queries.fresh(members, interested(objection), earlier_panelists, rules.PANEL))
 
 
 def hand_to(by: Actor, objection: Objection, notice: Notice, found: Found, now: datetime) -> None:
@@ -155,21 +155,21 @@ def hand_to(by: Actor, objection: Objection, notice: Notice, found: Found, now: 
 
 def _due(objection: Objection, notice: Notice, now: datetime) -> datetime:
     """Return the deadline, counted from `now`, for acknowledging or deciding an objection."""
-    pack = pack_of(notice)
+    ruleset = pack_of(notice)
     received = objection.state == "received"
-    return places.due_after(now, pack.acknowledge_days if received else pack.decide_days)
+    return places.due_after(now, ruleset.acknowledge_days if received else ruleset.decide_days)
 
 
 def _prepare_panel(
-    by: Actor, objection: Objection, notice: Notice, drawn_from: Sequence[int], now: datetime
+    by: Actor, objection: Objection, notice: Notice, candidate_ids: Sequence[int], now: datetime
 ) -> None:
     """Prepare the public random draw of an objection's panel, using the next day's lottery number."""
     objection.handler_id = None
     draw_at = now.astimezone(ZONE).replace(hour=DRAW_HOUR, minute=0, second=0, microsecond=0)
     draw_at += timedelta(days=1)
     source = build_message(NUMBER, on={"day": draw_at.isoformat()}).chinese()
-    lot = lots.prepare(by, "panel", subject_row(objection, notice), drawn_from, source, draw_at, now)
-    objection.office, objection.panel_lot_id = "panel", lot.id
+    draw = lots.prepare(by, "panel", subject_row(objection, notice), candidate_ids, source, draw_at, now)
+    objection.office, objection.panel_lot_id = "panel", draw.id
     db.session.flush()
 
 
@@ -185,8 +185,8 @@ def seat_panel(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) ->
     objection.due_at = _due(objection, queries.notice_of(objection), now)
     ref = Subject("objection", objection.id)
     journal.write_audit_entry(by, "objection.seat_panel", ref, now, lot=lot.code, members=list(seated))
-    drawn = notifications.DRAWN if len(seated) == rules.PANEL else notifications.DRAWN_FEWER
-    notifications.about(seated, drawn, objection.code, now, due=objection.due_at)
+    msgid = notifications.DRAWN if len(seated) == rules.PANEL else notifications.DRAWN_FEWER
+    notifications.about(seated, msgid, objection.code, now, due=objection.due_at)
 
 
 def subject_row(objection: Objection, notice: Notice) -> SubjectRow:
@@ -205,15 +205,15 @@ def disclose_step(
     *,
     answer: str | None = None,
     row: SubjectRow | None = None,
-    **told: Any,
+    **params: Any,
 ) -> LogEntry:
     """Publish one step of an objection to the log, with codes and dates but no names, and return the entry.
 
     An `answer` is stored in full as a separate part. Pass `row` if the subject is already loaded.
     """
     row = row or subject_row(objection, notice)
-    known = {"about": row.code, "code": objection.code, "notice": notice.code, **told}
-    facts = {name: value for name, value in known.items() if f"%({name})" in msgid}
+    available = {"about": row.code, "code": objection.code, "notice": notice.code, **params}
+    facts = {name: value for name, value in available.items() if f"%({name})" in msgid}
     return disclose(
         kind,
         build_message(msgid, **facts),

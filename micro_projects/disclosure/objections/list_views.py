@@ -31,13 +31,13 @@ from micro_projects.web.transactions import begin_write
 @allow("objection.read")
 def objections_of_place(place: str) -> Any:
     """Show an area's paginated list of objections, with a count per state."""
-    found = places.place(place)
-    rows = queries.listed(found.path, paging.after_id(), paging.SIZE + 1)
+    area = places.place(place)
+    rows = queries.listed(area.path, paging.after_id(), paging.SIZE + 1)
     return render_template(
         "disclosure/objections/objections.html",
-        place=found,
+        place=area,
         page=paging.page(rows, lambda row: row.objection.id),
-        counts=queries.counts(found.path),
+        counts=queries.counts(area.path),
         first=not paging.after_id(),
         words=rules,
         showing=showing,
@@ -84,24 +84,31 @@ def _do(
     code: str,
     form: Decide,
     within: Callable[[], AbstractContextManager[datetime]],
-    do: Callable[[list[Objection], datetime], None],
+    action: Callable[[list[Objection], datetime], None],
 ) -> Any:
-    """Apply `do` to the ticked objections in the transaction `within`, then redirect or show the error."""
-    ticked = set(request.form.getlist("chosen"))
-    waiting = {b.objection.code for b in queries.beside(queries.find(code).objection)}
-    if ticked and not ticked & waiting:  # a double submission: all are already decided
+    """Apply `action` to the ticked objections in the transaction `within`, then redirect or show the error."""
+    selected_codes = set(request.form.getlist("chosen"))
+    waiting = {related.objection.code for related in queries.beside(queries.find(code).objection)}
+    if selected_codes and not selected_codes & waiting:  # a double submission: all are already decided
         return redirect(url_for("notices.objection", code=code), 303)
 
-    def together(at: datetime) -> None:
+    def apply_action(at: datetime) -> None:
         """Pass the handler's undecided objections that were ticked in the form to `do`, inside the write
         transaction.
         """
         case = queries.find(code)
-        do([b.objection for b in queries.beside(case.objection) if b.objection.code in ticked], at)
+        action(
+            [
+                related.objection
+                for related in queries.beside(case.objection)
+                if related.objection.code in selected_codes
+            ],
+            at,
+        )
 
     return handle_form(
         None,
-        together,
+        apply_action,
         lambda refused: _page(code, form, refused),
         url_for("notices.objection", code=code),
         within=within,
@@ -114,13 +121,17 @@ def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
     require(deciding.holds(get_actor(), case.objection, case.notice), rules.NOT_HANDLER)
     require(case.objection.office != "panel", rules.PANEL_VOTES)
     form.outcome.choices = outcomes(case.notice.kind, overtaken=bearing.overtaken(case.notice, now()))
-    beside = queries.beside(case.objection)
+    related_objections = queries.beside(case.objection)
     return render_template(
         "disclosure/objections/together.html",
         **case._asdict(),
         title=showing.title(case.notice),
-        beside=beside,
-        appeals={b.objection.id: queries.appeals(b.objection.id) for b in beside if b.objection.level},
+        beside=related_objections,
+        appeals={
+            related.objection.id: queries.appeals(related.objection.id)
+            for related in related_objections
+            if related.objection.level
+        },
         ticked=set(request.form.getlist("chosen")) or {code},
         form=form,
         extra=format_refusal_lines(refused),
@@ -133,9 +144,11 @@ def _page(code: str, form: Decide, refused: Refused | None = None) -> str:
 def slip(code: str) -> Any:
     """Show a printable receipt for an objection to the objector, or to a worker assisting them."""
     case = queries.find(code)
-    by, one = get_actor(), case.objection
-    helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)
-    require(by.id == one.person_id or helps, rules.NOT_OBJECTOR)
+    by, objection = get_actor(), case.objection
+    is_helper = objection.channel != "web" and may(
+        by, "objection.enter", case.notice.place_id, case.notice.path
+    )
+    require(by.id == objection.person_id or is_helper, rules.NOT_OBJECTOR)
     return render_template(
         "disclosure/objections/slip.html",
         **case._asdict(),

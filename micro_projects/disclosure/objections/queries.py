@@ -66,7 +66,7 @@ def notice_of(objection: Objection) -> Notice:
 
 def against(objection: Objection) -> list[Subject]:
     """Return an objection's subject, or all the notice's subjects if it is against the procedure."""
-    return [Subject(one.kind, one.id) for one in bearing.subjects([objection])]
+    return [Subject(subject.kind, subject.id) for subject in bearing.subjects([objection])]
 
 
 def took_part(objection: Objection, people: Sequence[int]) -> set[int]:
@@ -77,14 +77,17 @@ def took_part(objection: Objection, people: Sequence[int]) -> set[int]:
 def holders(path: str, now: datetime) -> tuple[list[int], list[int]]:
     """Return the ids of an area's sub-district officers and district officers, each with fewest objections first."""
     officers = people.holders(path, now, ("officer", "district"))
-    ids = {h.person_id for h in officers}
-    busy = {row[0]: row[1] for row in db.session.execute(*_select_holders(list(ids)))}
+    ids = {holder.person_id for holder in officers}
+    workload = {row[0]: row[1] for row in db.session.execute(*_select_holders(list(ids)))}
 
-    def of(role: str) -> list[int]:
+    def sort_by_workload(role: str) -> list[int]:
         """Return the ids of the officers with this role, those with the fewest undecided objections first."""
-        return sorted({h.person_id for h in officers if h.role == role}, key=lambda p: (busy.get(p, 0), p))
+        return sorted(
+            {holder.person_id for holder in officers if holder.role == role},
+            key=lambda person_id: (workload.get(person_id, 0), person_id),
+        )
 
-    return of("officer"), of("district")
+    return sort_by_workload("officer"), sort_by_workload("district")
 
 
 @built_once
@@ -131,14 +134,14 @@ def upheld_answer(notice_id: int, subject_id: int, outcome: str = "fact") -> str
 
 def upheld(subject_id: int, outcome: str = "fact") -> ColumnElement[bool]:
     """Return the SQL condition that an objection concerning the subject was upheld as `outcome`."""
-    about = or_(Objection.subject_id == subject_id, Objection.subject_id.is_(None))
-    return and_(Objection.outcome == outcome, about)
+    concerns_subject = or_(Objection.subject_id == subject_id, Objection.subject_id.is_(None))
+    return and_(Objection.outcome == outcome, concerns_subject)
 
 
 def handler_of_like(objection: Objection) -> int | None:
     """Return the handler of an undecided objection to the same notice with the same objector or subject, or None."""
-    same = Objection.person_id == objection.person_id
-    thing = (
+    same_objector = Objection.person_id == objection.person_id
+    same_subject = (
         Objection.subject_id.is_(None)
         if objection.subject_id is None
         else Objection.subject_id == objection.subject_id
@@ -151,9 +154,9 @@ def handler_of_like(objection: Objection) -> int | None:
             Objection.level == 0,
             Objection.state.in_(("received", "acknowledged")),
             Objection.handler_id.is_not(None),
-            or_(same, thing),
+            or_(same_objector, same_subject),
         )
-        .order_by(case((same, 0), else_=1), Objection.id)
+        .order_by(case((same_objector, 0), else_=1), Objection.id)
     )
     return db.session.scalar(query.limit(1))
 
@@ -172,18 +175,18 @@ def beside(objection: Objection) -> Sequence[Beside]:
     A confidential objection is never linked to others by objector, as that would identify them without an audit
     record.
     """
-    same = Objection.id == objection.id
+    same_objector = Objection.id == objection.id
     if not objection.shielded:
-        same = (Objection.person_id == objection.person_id) & ~Objection.shielded
+        same_objector = (Objection.person_id == objection.person_id) & ~Objection.shielded
     query = (
-        select(Objection, SubjectRow, same)
+        select(Objection, SubjectRow, same_objector)
         .outerjoin(SubjectRow, SubjectRow.id == Objection.subject_id)
         .where(
             Objection.notice_id == objection.notice_id,
             Objection.handler_id == objection.handler_id,
             Objection.state.in_(("received", "acknowledged")),
         )
-        .order_by(case((same, 0), else_=1), Objection.number)
+        .order_by(case((same_objector, 0), else_=1), Objection.number)
     )
     return [Beside(row[0], row[1], bool(row[2])) for row in db.session.execute(query)]
 
@@ -271,11 +274,11 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
     Steps triggered by the release itself do not count, except for irreversible notices (E6–E8). A vote result (D3)
     has moved on once its cycle has ended.
     """
-    let_go = bearing.let_go()
+    released_at = bearing.let_go()
     moved = exists().where(
         JournalEntry.subject_id == NoticeSubject.subject_id,
         JournalEntry.subject_kind == SubjectRow.kind,
-        JournalEntry.at > let_go,
+        JournalEntry.at > released_at,
         JournalEntry.facts.contains('"to":"', autoescape=True),
     )
     query = (
@@ -283,7 +286,7 @@ def moved_on(notice_id: int, subject_id: int | None) -> bool:
         .join(SubjectRow, SubjectRow.id == NoticeSubject.subject_id)
         .join(Notice, Notice.id == NoticeSubject.notice_id)
         .where(NoticeSubject.notice_id == notice_id, ~moved)
-        .where(or_(Notice.kind.not_in(AT_ONCE), let_go.is_(None)))
+        .where(or_(Notice.kind.not_in(AT_ONCE), released_at.is_(None)))
         .where(or_(Notice.kind != "D3", ~exists().where(Cycle.id == Notice.cycle_id, Cycle.state == "ended")))
     )
     if subject_id is not None:
@@ -318,9 +321,9 @@ def on_desk(person_id: int, actor: Actor | None = None) -> Sequence[Mine]:
     If `actor` is given, omit those for which they no longer have the role.
     """
     return [
-        Mine(one, part)
-        for one, part, path in db.session.execute(*_on_desk(person_id))
-        if actor is None or part == "objector" or ROLES[one.office] in actor.roles_in(path)
+        Mine(objection, role)
+        for objection, role, path in db.session.execute(*_on_desk(person_id))
+        if actor is None or role == "objector" or ROLES[objection.office] in actor.roles_in(path)
     ]
 
 
@@ -331,18 +334,18 @@ def _on_desk(person_id: int) -> Executable:
     The role is `handler`, `panel` or `objector`.
     """
     voter = aliased(ObjectionVote)
-    asked = and_(
+    vote_pending = and_(
         voter.lot_id == Objection.panel_lot_id, voter.person_id == person_id, voter.voted_at.is_(None)
     )
     handles = and_(Objection.handler_id == person_id, Objection.state.in_(("received", "acknowledged")))
     votes = and_(voter.person_id.is_not(None), Objection.state.in_(("received", "acknowledged")))
-    own = and_(Objection.person_id == person_id, Objection.state.in_(OPEN))
-    part = case((handles, "handler"), (votes, "panel"), else_="objector")
+    is_objector = and_(Objection.person_id == person_id, Objection.state.in_(OPEN))
+    role = case((handles, "handler"), (votes, "panel"), else_="objector")
     return (
-        select(Objection, part, Notice.path)
+        select(Objection, role, Notice.path)
         .join(Notice, Notice.id == Objection.notice_id)
-        .outerjoin(voter, asked)
-        .where(or_(handles, votes, own), or_(own, ~bearing.has_part(person_id)))
+        .outerjoin(voter, vote_pending)
+        .where(or_(handles, votes, is_objector), or_(is_objector, ~bearing.has_part(person_id)))
         .order_by(Objection.due_at, Objection.id)
         .limit(desk.MOST)
     )
@@ -372,6 +375,6 @@ def fresh(members: Sequence[int], barred: AbstractSet[int], used: AbstractSet[in
     """Return the council members to draw an objection panel from: those not `barred`, also leaving out earlier
     panellists (`used`) if at least `size` remain.
     """
-    able = [m for m in members if m not in barred]
-    unused = [m for m in able if m not in used]
-    return unused if len(unused) >= size else able
+    eligible = [member for member in members if member not in barred]
+    unused = [member for member in eligible if member not in used]
+    return unused if len(unused) >= size else eligible

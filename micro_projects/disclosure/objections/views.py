@@ -48,24 +48,24 @@ ONLY_ONE = 3
 @allow("objection.file")
 def object_form(code: str) -> Any:
     """Show the form for objecting to a notice."""
-    one, form = queries.notice(code), Object()
-    offer_subjects(form, one)
+    notice, form = queries.notice(code), Object()
+    offer_subjects(form, notice)
     if len(form.about.choices) == ONLY_ONE:
         form.about.data = form.about.choices[-1].value
-    return _object_page(one, form)
+    return _object_page(notice, form)
 
 
 @bp.post("/notices/<code>/object")
 @allow("objection.file")
 def object_post(code: str) -> Any:
     """File an objection from the submitted form."""
-    one = queries.notice(code)
-    form = offer_subjects(Object(), one)
+    notice = queries.notice(code)
+    form = offer_subjects(Object(), notice)
     return handle_form(
         form,
-        lambda at: objection_actions.file_objection(get_actor(), one, read_objection(form, one), at),
-        lambda refused: _object_page(one, form, refused),
-        lambda made: url_for("notices.objection", code=made.code),
+        lambda at: objection_actions.file_objection(get_actor(), notice, read_objection(form, notice), at),
+        lambda refused: _object_page(notice, form, refused),
+        lambda created: url_for("notices.objection", code=created.code),
     )
 
 
@@ -73,8 +73,8 @@ def object_post(code: str) -> Any:
 @allow("objection.enter")
 def enter_form(code: str) -> Any:
     """Show the worker's form for an objection made at the service counter or by letter."""
-    known = helped(request.args.get("resident"))
-    form = Enter(resident=known.entry.code if known else "", channel="counter" if known else None)
+    resident = helped(request.args.get("resident"))
+    form = Enter(resident=resident.entry.code if resident else "", channel="counter" if resident else None)
     return _object_page(queries.notice(code), form)
 
 
@@ -82,8 +82,8 @@ def enter_form(code: str) -> Any:
 @allow("objection.enter")
 def enter_post(code: str) -> Any:
     """Record an objection that a worker enters on someone's behalf."""
-    one = queries.notice(code)
-    form = offer_subjects(Enter(), one)
+    notice = queries.notice(code)
+    form = offer_subjects(Enter(), notice)
     valid = form.validate()
     if valid and form.channel.data == "letter" and not form.box_on.data:
         form.box_on.errors = [_("请填写信投进意见箱的日期。")]
@@ -93,27 +93,27 @@ def enter_post(code: str) -> Any:
         form.box_on.errors = [_("填了投信的日期，请在上面选“写信投进意见箱”；当面提出的，请清空日期。")]
         valid = False
     if not valid:
-        return _object_page(one, form), 422
+        return _object_page(notice, form), 422
     box_on = form.box_on.data if form.channel.data == "letter" else None
-    said, name, phone = read_objection(form, one), form.name.data or "", form.phone.data or ""
-    known = helped(form.resident.data)
-    person = known.entry.person_id if known else None
+    content, name, phone = read_objection(form, notice), form.name.data or "", form.phone.data or ""
+    resident = helped(form.resident.data)
+    person = resident.entry.person_id if resident else None
 
-    def enter(at: datetime) -> Objection:
+    def enter_objection(at: datetime) -> Objection:
         """Record and return the objection that a worker entered on someone's behalf.
 
         Raises `Refused` if no objector is named.
         """
-        require(known or name, rules.FORM_INCOMPLETE)
+        require(resident or name, rules.FORM_INCOMPLETE)
         return objection_actions.enter_objection(
-            get_actor(), one, said, name, phone, box_on, at, person_id=person
+            get_actor(), notice, content, name, phone, box_on, at, person_id=person
         )
 
     return handle_form(
         None,
-        enter,
-        lambda refused: _object_page(one, form, refused),
-        lambda made: url_for("notices.objection", code=made.code),
+        enter_objection,
+        lambda refused: _object_page(notice, form, refused),
+        lambda created: url_for("notices.objection", code=created.code),
         within=begin_create,
     )
 
@@ -121,46 +121,46 @@ def enter_post(code: str) -> Any:
 def offer_subjects(form: Object, one: Notice) -> Object:
     """Fill the form's choices with the procedure and the notice's subjects, and return it."""
     subjects = queries.subjects(one.id)
-    titles = page_queries.described(s.subject for s in subjects)
+    titles = page_queries.described(item.subject for item in subjects)
     form.about.choices = [
         SelectChoice("", _("请选择")),
         SelectChoice(PROCEDURE, _("办理程序（各项都暂缓）")),
-        *(SelectChoice(s.code, _titled(s, titles.get(s.subject.id))) for s in subjects),
+        *(SelectChoice(item.code, _titled(item, titles.get(item.subject.id))) for item in subjects),
     ]
     return form
 
 
-def _titled(one: queries.InNotice, described: Described | None) -> str:
+def _titled(listed_subject: queries.InNotice, described: Described | None) -> str:
     """Return the label of a notice's subject in the objection form."""
-    if one.subject.kind == objection_rules.WHOLE:
-        return str(_("%(round)s的整个结果（按办理程序登记，各项都暂缓）", round=one.code))
-    return f"{one.code} {described.title}" if described else one.code
+    if listed_subject.subject.kind == objection_rules.WHOLE:
+        return str(_("%(round)s的整个结果（按办理程序登记，各项都暂缓）", round=listed_subject.code))
+    return f"{listed_subject.code} {described.title}" if described else listed_subject.code
 
 
 def read_objection(form: Object, one: Notice) -> Said:
     """Return the content of a new objection from the submitted form."""
-    about = None
+    subject = None
     if form.about.data != PROCEDURE:
-        about = filing_queries.by_code_in_notice(one.id, form.about.data)
-    return Said(about, form.text.data, form.shielded.data, form.affected.data or "")
+        subject = filing_queries.by_code_in_notice(one.id, form.about.data)
+    return Said(subject, form.text.data, form.shielded.data, form.affected.data or "")
 
 
-def _object_page(one: Notice, form: Object, refused: Refused | None = None) -> str:
+def _object_page(notice: Notice, form: Object, refused: Refused | None = None) -> str:
     """Render the objection form for a notice: the worker's version if `form` is an `Enter`."""
-    entering = isinstance(form, Enter)
-    require(not entering or may(get_actor(), "objection.enter", one.place_id, one.path), NOT_ALLOWED)
+    is_assisted = isinstance(form, Enter)
+    require(not is_assisted or may(get_actor(), "objection.enter", notice.place_id, notice.path), NOT_ALLOWED)
     if form.about.choices is None:
-        offer_subjects(form, one)
+        offer_subjects(form, notice)
     at = now()
     return render_template(
-        "disclosure/objections/enter.html" if entering else "disclosure/objections/object.html",
-        notice=one,
-        title=showing.title(one),
+        "disclosure/objections/enter.html" if is_assisted else "disclosure/objections/object.html",
+        notice=notice,
+        title=showing.title(notice),
         form=form,
         extra=format_refusal_lines(refused),
-        running=objection_rules.running(one.posted_at, one.ends_at, at),
-        owed=seems_over(one, at),
-        entitled=bool(objection_actions.standing_of(get_actor(), one)),
+        running=objection_rules.running(notice.posted_at, notice.ends_at, at),
+        owed=seems_over(notice, at),
+        entitled=bool(objection_actions.standing_of(get_actor(), notice)),
     )
 
 
@@ -174,52 +174,60 @@ def objection(code: str) -> Any:
     return _page(objection_queries.find(code))
 
 
-def _page(case: Case, status: int = 200, **more: Any) -> Any:
+def _page(case: Case, status: int = 200, **context: Any) -> Any:
     """Render an objection's page for the current user, with `more` as extra context; return (HTML, status)."""
-    one, by = case.objection, get_actor_or_none()
-    panel = objection_queries.panel(one) if one.panel_lot_id else []
-    seat = next((s for s in panel if by and s.person_id == by.person_id), None)
-    handles = one.state in ("received", "acknowledged") and _is_handler(by, one, case.notice)
-    aside = handles and objection_deciding.has_part(
-        get_actor(), [one], handling.about_each([one], case.notice)
+    objection_row, by = case.objection, get_actor_or_none()
+    panel = objection_queries.panel(objection_row) if objection_row.panel_lot_id else []
+    seat = next((member for member in panel if by and member.person_id == by.person_id), None)
+    handles = objection_row.state in ("received", "acknowledged") and _is_handler(
+        by, objection_row, case.notice
     )
-    handles = handles and not aside
-    own = by is not None and by.person_id == one.person_id
-    helps = one.channel != "web" and may(by, "objection.enter", case.notice.place_id, case.notice.path)
-    form = more.pop("decide_form", None) or Decide()
-    late = (handles or one.state == "upheld") and bearing.overtaken(case.notice, one.decided_at or now())
-    form.outcome.choices = outcomes(case.notice.kind, overtaken=late)
-    about = [Subject(case.about.kind, case.about.id)] if case.about else []
-    record_version(one.level)
+    has_conflict = handles and objection_deciding.has_part(
+        get_actor(), [objection_row], handling.about_each([objection_row], case.notice)
+    )
+    handles = handles and not has_conflict
+    is_objector = by is not None and by.person_id == objection_row.person_id
+    is_helper = objection_row.channel != "web" and may(
+        by, "objection.enter", case.notice.place_id, case.notice.path
+    )
+    form = context.pop("decide_form", None) or Decide()
+    is_moot = (handles or objection_row.state == "upheld") and bearing.overtaken(
+        case.notice, objection_row.decided_at or now()
+    )
+    form.outcome.choices = outcomes(case.notice.kind, overtaken=is_moot)
+    subjects = [Subject(case.about.kind, case.about.id)] if case.about else []
+    record_version(objection_row.level)
     page = render_template(
         "disclosure/objections/objection.html",
         **case._asdict(),
         title=showing.title(case.notice),
         words=objection_rules,
-        effect=_effect(case.notice.kind, one.outcome or "", late),
-        described=page_queries.described(about),
-        decisions=objection_queries.decisions(one.id),
-        appeals=objection_queries.appeals(one.id),
-        lots=objection_queries.lots(one) if one.panel_lot_id or one.level or panel else [],
+        effect=_effect(case.notice.kind, objection_row.outcome or "", is_moot),
+        described=page_queries.described(subjects),
+        decisions=objection_queries.decisions(objection_row.id),
+        appeals=objection_queries.appeals(objection_row.id),
+        lots=objection_queries.lots(objection_row)
+        if objection_row.panel_lot_id or objection_row.level or panel
+        else [],
         panel=panel,
         seat=seat,
         handles=handles,
-        aside=translate_refusal(objection_rules.TOOK_PART, {}) if aside else (),
-        others=len(objection_queries.beside(one)) if handles and one.handler_id else 0,
-        own=own,
-        acts_for=own or helps,
-        reads=own or handles,
+        aside=translate_refusal(objection_rules.TOOK_PART, {}) if has_conflict else (),
+        others=len(objection_queries.beside(objection_row)) if handles and objection_row.handler_id else 0,
+        own=is_objector,
+        acts_for=is_objector or is_helper,
+        reads=is_objector or handles,
         decide_form=form,
-        appeal_form=more.pop("appeal_form", None) or Appeal(),
+        appeal_form=context.pop("appeal_form", None) or Appeal(),
         at=now(),
-        **more,
+        **context,
     )
     return page, status
 
 
-def _is_handler(by: Actor | None, one: Objection, notice: Notice) -> bool:
+def _is_handler(by: Actor | None, objection: Objection, notice: Notice) -> bool:
     """Return whether `by` is signed in and is the objection's handler or on its panel."""
-    return by is not None and objection_deciding.holds(by, one, notice)
+    return by is not None and objection_deciding.holds(by, objection, notice)
 
 
 def _effect(kind: str, outcome: str, overtaken: bool) -> str | None:
@@ -230,14 +238,14 @@ def _effect(kind: str, outcome: str, overtaken: bool) -> str | None:
 
 def outcomes(kind: str, *, overtaken: bool = False) -> list[SelectChoice]:
     """Return the outcome choices for an objection to a notice of `kind`, each labelled with its consequence."""
-    found = []
+    choices = []
     for outcome in (*objection_rules.CONSEQUENCES.get(kind, ()), objection_rules.REJECTED):
         label = _(objection_rules.OUTCOMES[outcome])
         effect = _effect(kind, outcome, overtaken)
         if effect:
             label = _("%(outcome)s。后果：%(effect)s", outcome=label, effect=_(effect))
-        found.append(SelectChoice(outcome, label))
-    return found
+        choices.append(SelectChoice(outcome, label))
+    return choices
 
 
 def _do(code: str, step: Callable[[Actor, Objection, datetime], None]) -> Any:
@@ -298,7 +306,7 @@ def _answer(
     case, form = objection_queries.find(code), Decide()
     form.outcome.choices = outcomes(case.notice.kind)
 
-    def do(at: datetime) -> None:
+    def apply_decision(at: datetime) -> None:
         """Apply the submitted outcome and reply to the objection, unless its appeal level changed since the page
         was loaded.
         """
@@ -307,7 +315,7 @@ def _answer(
 
     return handle_form(
         form,
-        do,
+        apply_decision,
         lambda refused: _page(
             objection_queries.find(code), extra=format_refusal_lines(refused), decide_form=form
         ),
@@ -322,7 +330,7 @@ def appeal(code: str) -> Any:
     """Appeal a rejected objection to the next level."""
     case, form = objection_queries.find(code), Appeal()
 
-    def do(at: datetime) -> None:
+    def file_appeal(at: datetime) -> None:
         """File the submitted appeal against the objection's rejection, unless its level changed since the page was
         loaded.
         """
@@ -331,7 +339,7 @@ def appeal(code: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        file_appeal,
         lambda refused: _page(
             objection_queries.find(code), extra=format_refusal_lines(refused), appeal_form=form
         ),

@@ -58,21 +58,21 @@ def growing(pieces: Iterable[bytes], tag: str, at: datetime, name: str, saved_as
 
 def _answer(
     body: bytes | Iterable[bytes],
-    tag: str,
+    etag: str,
     at: datetime | None,
     name: str,
     saved_as: str,
-    more: Mapping[str, str],
+    extra_headers: Mapping[str, str],
 ) -> Response:
     """Build a data file's conditional response with its ETag, cache, licence and CORS headers."""
-    ending = name.rpartition(".")[2]
-    response = DataFile(body, content_type=TYPES[ending], headers=more)
-    response.set_etag(tag)
+    extension = name.rpartition(".")[2]
+    response = DataFile(body, content_type=TYPES[extension], headers=extra_headers)
+    response.set_etag(etag)
     response.cache_control.public = True
     response.cache_control.max_age = SECONDS
     response.headers["Content-Security-Policy"] = "default-src 'none'; sandbox"
     response.headers["Link"] = f'<{LICENCE.url}>; rel="license"'
-    if ending in _SAVED:
+    if extension in _SAVED:
         save_as(response, saved_as or name)
     for_everybody(response)
     response.make_conditional(request)

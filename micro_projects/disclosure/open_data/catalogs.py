@@ -38,25 +38,25 @@ Json = dict[str, Any]
 
 def catalog() -> tuple[bytes, datetime | None]:
     """Return the DCAT catalogue as JSON-LD and the time of its newest log entry, in three queries."""
-    district, known = (
+    district, communities = (
         require_found(places.district(), NO_FILE),
         {place.id: place for place in places.communities()},
     )
-    states = {key: state for key, state in queries.states(parts=False).items() if key[0] in known}
+    states = {key: state for key, state in queries.states(parts=False).items() if key[0] in communities}
     newest = max((state.newest for state in states.values() if state.newest), default=None)
-    here = _address("open_data.catalog")
-    sets = [_of_cycle(known[place], year, state) for (place, year), state in states.items()]
-    whole = {
+    catalog_url = _address("open_data.catalog")
+    datasets = [_of_cycle(communities[place], year, state) for (place, year), state in states.items()]
+    document = {
         "@context": CONTEXT,
-        "@id": here,
+        "@id": catalog_url,
         "@type": "dcat:Catalog",
         "dct:title": _titled(district.name, district.name_en or district.name),
         "dct:publisher": {"@type": "foaf:Organization", "foaf:name": district.name},
         "dct:license": {"@id": LICENCE.url},
         **_modified(newest),
-        "dcat:dataset": [_whole(here, newest), *sets, _firms(here)] if sets else [],
+        "dcat:dataset": [_whole(catalog_url, newest), *datasets, _firms(catalog_url)] if datasets else [],
     }
-    return as_json(whole), newest
+    return as_json(document), newest
 
 
 def _address(endpoint: str, **values: Any) -> str:
@@ -75,29 +75,29 @@ def _of_cycle(place: Place, year: Slug, state: State) -> Json:
         **_modified(state.newest),
         "dcat:landingPage": {"@id": page},
         "dcat:distribution": [
-            _file(f"{page}/{table.name}.{ending}", table.zh, table.en, ending)
+            _file(f"{page}/{table.name}.{extension}", table.zh, table.en, extension)
             for table in TABLES.values()
-            for ending in ENDINGS
+            for extension in ENDINGS
         ],
     }
 
 
-def _whole(here: str, newest: datetime | None) -> Json:
+def _whole(catalog_url: str, newest: datetime | None) -> Json:
     """Return the DCAT dataset entry for the district-wide ZIP archives."""
-    base = here.rpartition("/")[0]
+    base = catalog_url.rpartition("/")[0]
     return {
         "@id": f"{base}/district",
         "@type": "dcat:Dataset",
         "dct:identifier": "district",
         "dct:title": _titled(*WHOLE["district"]),
         **_modified(newest),
-        "dcat:distribution": [_file(f"{base}/{name}.zip", *titled, "zip") for name, titled in WHOLE.items()],
+        "dcat:distribution": [_file(f"{base}/{name}.zip", *titles, "zip") for name, titles in WHOLE.items()],
     }
 
 
-def _firms(here: str) -> Json:
+def _firms(catalog_url: str) -> Json:
     """Return the DCAT dataset entry for the district-wide table of payments per contractor."""
-    table, base = TABLES["firms"], here.rpartition("/")[0]
+    table, base = TABLES["firms"], catalog_url.rpartition("/")[0]
     return {
         "@id": f"{base}/firms",
         "@type": "dcat:Dataset",
@@ -105,18 +105,18 @@ def _firms(here: str) -> Json:
         "dct:title": _titled(table.zh, table.en),
         "dct:description": _titled(table.about_zh, table.about_en),
         "dcat:distribution": [
-            _file(f"{base}/firms.{ending}", table.zh, table.en, ending) for ending in ENDINGS
+            _file(f"{base}/firms.{extension}", table.zh, table.en, extension) for extension in ENDINGS
         ],
     }
 
 
-def _file(url: str, zh: str, en: str, ending: str) -> Json:
+def _file(url: str, zh: str, en: str, extension: str) -> Json:
     """Return the DCAT distribution for the file at `url`."""
     return {
         "@type": "dcat:Distribution",
         "dct:title": _titled(zh, en),
         "dcat:downloadURL": {"@id": url},
-        "dcat:mediaType": {"@id": f"https://www.iana.org/assignments/media-types/{MEDIA[ending]}"},
+        "dcat:mediaType": {"@id": f"https://www.iana.org/assignments/media-types/{MEDIA[extension]}"},
         "dct:license": {"@id": LICENCE.url},
     }
 

@@ -46,49 +46,49 @@ def archive(
     district: Place, cycles: Sequence[Cycle], newest: datetime, in_words: bool
 ) -> Generator[bytes, None, None]:
     """Yield the district's ZIP archive in chunks. With `in_words`, tables also get Chinese headings."""
-    growing = Growing()
+    zip_stream = Growing()
     with ExitStack() as open_files:
         spools = {name: open_files.enter_context(SpooledTemporaryFile(IN_MEMORY)) for name in TABLES}
         for name, spool in spools.items():
             _write(spool, [tables.headings((*WHOSE, *TABLES[name].columns, BATCH), in_words)], tables.BOM)
-        package_of = _Package(growing, district, newest)
+        package_writer = _Package(zip_stream, district, newest)
         for place, year in cycles:
             data = producing.dataset(place, year)
-            package_of.add(data)
+            package_writer.add(data)
             for name, spool in spools.items():
                 _append(spool, name, data)
-            yield growing.emptied()
-        package_of.end()
+            yield zip_stream.emptied()
+        package_writer.end()
         for name, spool in spools.items():
             spool.seek(0)
-            with growing.begin(f"{name}.csv") as file:
-                while piece := spool.read(PIECE):
-                    file.write(piece)
-                    yield growing.emptied()
-    with growing.begin("dictionary.csv") as file:
+            with zip_stream.begin(f"{name}.csv") as file:
+                while chunk := spool.read(PIECE):
+                    file.write(chunk)
+                    yield zip_stream.emptied()
+    with zip_stream.begin("dictionary.csv") as file:
         file.write(dictionary_file.as_csv())
-    yield growing.ended()
+    yield zip_stream.ended()
 
 
 def _append(spool: IO[bytes], name: str, data: Dataset) -> None:
     """Append one cycle's rows of the open data table `name` to a temporary CSV file, prefixed with community code,
     name and year.
     """
-    whose = [data.where.place, data.where.name, str(data.where.year)]
+    prefix_cells = [data.where.place, data.where.name, str(data.where.year)]
     _write(
         spool,
         (
-            [*whose, *tables.cells(TABLES[name], row), str(data.where.batch)]
+            [*prefix_cells, *tables.cells(TABLES[name], row), str(data.where.batch)]
             for row in tables.rows(data, name)
         ),
     )
 
 
-def _write(spool: IO[bytes], rows: Iterable[list[str]], first: str = "") -> None:
-    """Write `first` and then the rows as UTF-8 CSV to a spool file."""
+def _write(spool: IO[bytes], rows: Iterable[list[str]], prefix: str = "") -> None:
+    """Write `prefix` and then the rows as UTF-8 CSV to a spool file."""
     text = io.StringIO(newline="")
     csv.writer(text, lineterminator="\r\n").writerows(rows)
-    spool.write((first + text.getvalue()).encode())
+    spool.write((prefix + text.getvalue()).encode())
 
 
 class _Package:
@@ -101,8 +101,8 @@ class _Package:
 
     def add(self, data: Dataset) -> None:
         """Append a cycle's OCDS releases to the package."""
-        for _ocid, made in releases.every(data):
-            for release in made:
+        for _ocid, process_releases in releases.every(data):
+            for release in process_releases:
                 if self._file is None:
                     self._file = self._growing.begin("ocds-releases.json")
                     self._file.write(self._head(data.where.base))

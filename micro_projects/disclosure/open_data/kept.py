@@ -51,9 +51,9 @@ def file(place: Place, year: Slug, name: str) -> File:
 
 def sizes(place: Place, year: Slug, state: State | None = None) -> dict[str, int]:
     """Return the size in bytes of each of a cycle's data files, by name. Pass `state` if it is already loaded."""
-    key, where = _key(place, state or queries.state(place, year)), _Where(place)
-    made = {name: _file(key, where, name) for name in producing.names(_dataset(key, where))}
-    return {name: len(one.body) for name, one in made.items() if one is not None}
+    key, place_ref = _key(place, state or queries.state(place, year)), _Where(place)
+    files = {name: _file(key, place_ref, name) for name in producing.names(_dataset(key, place_ref))}
+    return {name: len(data_file.body) for name, data_file in files.items() if data_file is not None}
 
 
 def _key(place: Place, state: State) -> _Key:
@@ -77,17 +77,17 @@ class _Where(NamedTuple):
 
 
 @lru_cache(maxsize=8)
-def _dataset(key: _Key, where: _Where) -> Dataset:
+def _dataset(key: _Key, place_ref: _Where) -> Dataset:
     """Load and cache the log entries from which the open data files of the cycle in `key` are generated."""
     with acquire_slot():
-        return producing.dataset(where.place, key.state.year)
+        return producing.dataset(place_ref.place, key.state.year)
 
 
 @lru_cache(maxsize=256)
-def _file(key: _Key, where: _Where, name: str) -> File | None:
+def _file(key: _Key, place_ref: _Where, name: str) -> File | None:
     """Generate and cache a cycle's data file `name`; None if there is no such file."""
     with acquire_slot():
-        data = _dataset(key, where)
+        data = _dataset(key, place_ref)
         body = producing.make(data, name)
     return None if body is None else File(body, hashlib.sha256(body).hexdigest(), data.newest)
 
@@ -113,30 +113,30 @@ def feed(place: Place, name: str) -> File:
 def meeting(place: Place, code: str) -> File:
     """Return the cached iCalendar file of a session or forum. Raises `Refused` (404) if it was never announced."""
     base: str = current_app.extensions["settings"].base_url
-    key, where = (str(db.engine.url), base, place.code, queries.place_state(place.path)), _Where(place)
-    data = _of_place(key, where)
+    key, place_ref = (str(db.engine.url), base, place.code, queries.place_state(place.path)), _Where(place)
+    data = _of_place(key, place_ref)
     require_found(
         (data is not None and calendars.is_called(data, code)) or None, NO_FILE
     )  # reject unknown codes before generating anything
-    return _feed(key, where, code)
+    return _feed(key, place_ref, code)
 
 
 @lru_cache(maxsize=8)
-def _of_place(key: tuple[object, ...], where: _Where) -> Dataset | None:
+def _of_place(key: tuple[object, ...], place_ref: _Where) -> Dataset | None:
     """Return the cached dataset shared by all of an area's feeds, or None if it has no entries."""
     with acquire_slot():
-        return producing.of_place(where.place)
+        return producing.of_place(place_ref.place)
 
 
 @lru_cache(maxsize=256)
-def _feed(key: tuple[object, ...], where: _Where, name: str) -> File:
+def _feed(key: tuple[object, ...], place_ref: _Where, name: str) -> File:
     """Generate and cache an area's feed, or the calendar of the meeting `name`. Raises `Refused` (404) if none."""
     with acquire_slot():
-        told = _of_place(key, where)
-        require(told is not None or name.endswith(".ics"), NO_FILE)
-        data = told or Dataset(producing.where(where.place, 0), [])
+        place_data = _of_place(key, place_ref)
+        require(place_data is not None or name.endswith(".ics"), NO_FILE)
+        data = place_data or Dataset(producing.where(place_ref.place, 0), [])
         body = require_found(FEEDS[name](data) if name in FEEDS else calendars.session(data, name), NO_FILE)
-    return File(body, hashlib.sha256(body).hexdigest(), told.newest if told else None)
+    return File(body, hashlib.sha256(body).hexdigest(), place_data.newest if place_data else None)
 
 
 def firms(district: Place, ending: str) -> File:
@@ -157,19 +157,19 @@ FIRMS: dict[str, Callable[[Dataset], bytes]] = {
 
 
 @lru_cache(maxsize=6)
-def _firms(key: tuple[object, ...], where: _Where, ending: str) -> File:
-    """Generate and cache the district's table of payments per contractor in the format `ending`."""
+def _firms(key: tuple[object, ...], place_ref: _Where, extension: str) -> File:
+    """Generate and cache the district's table of payments per contractor in the format `extension`."""
     with acquire_slot():
-        data = producing.of_district(where.place)
-        body = FIRMS[ending](data)
+        data = producing.of_district(place_ref.place)
+        body = FIRMS[extension](data)
     return File(body, hashlib.sha256(body).hexdigest(), data.newest if data.told else None)
 
 
 def catalog() -> File:
     """Return the district's DCAT catalogue, cached until the log grows or an area is renamed."""
     base: str = current_app.extensions["settings"].base_url
-    named = (require_found(places.district(), NO_FILE), *places.communities())
-    names = tuple((place.code, place.name, place.name_en) for place in named)
+    areas = (require_found(places.district(), NO_FILE), *places.communities())
+    names = tuple((place.code, place.name, place.name_en) for place in areas)
     return _catalog((str(db.engine.url), base, names, queries.district_state()))
 
 
@@ -184,7 +184,7 @@ def _catalog(key: tuple[object, ...]) -> File:
 @cache
 def dictionary(ending: str) -> File:
     """Return the cached data dictionary as `csv` or `json`. Raises `Refused` (404) for any other format."""
-    makers = {"csv": dictionary_file.as_csv, "json": dictionary_file.as_object}
-    body = require_found(makers.get(ending), NO_FILE)()
-    changed = datetime.fromtimestamp(FILE.stat().st_mtime, UTC)
-    return File(body, hashlib.sha256(body).hexdigest(), changed)
+    generators = {"csv": dictionary_file.as_csv, "json": dictionary_file.as_object}
+    body = require_found(generators.get(ending), NO_FILE)()
+    modified_at = datetime.fromtimestamp(FILE.stat().st_mtime, UTC)
+    return File(body, hashlib.sha256(body).hexdigest(), modified_at)

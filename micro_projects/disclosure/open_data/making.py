@@ -49,7 +49,7 @@ def names(data: Dataset) -> list[str]:
 
 def make(data: Dataset, name: str) -> bytes | None:
     """Generate the data file `name`; return None if the name is unknown or the file has no content yet."""
-    maker = MAKERS.get(name)
-    if maker is None and (table := name.removesuffix(IN_WORDS)) in TABLES and table != name:
+    generator = MAKERS.get(name)
+    if generator is None and (table := name.removesuffix(IN_WORDS)) in TABLES and table != name:
         return tables.table_in_words(data, table)
-    return maker(data) if maker else round_tables.file(data, name)
+    return generator(data) if generator else round_tables.file(data, name)

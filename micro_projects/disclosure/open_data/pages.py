@@ -41,8 +41,8 @@ def index(only: Place | None = None) -> dict[str, Any]:
 
     If there are many communities, only a directory of their names is included.
     """
-    every = [only] if only else places.communities()
-    directory = places.directory(every)
+    communities = [only] if only else places.communities()
+    directory = places.directory(communities)
     states = {} if directory else queries.states(only.id if only else None, parts=False)
     lines = [
         {
@@ -53,7 +53,7 @@ def index(only: Place | None = None) -> dict[str, Any]:
                 if place_id == place.id
             ],
         }
-        for place in every
+        for place in communities
     ]
     return {
         "lines": [line for line in lines if line["years"]],
@@ -68,7 +68,7 @@ def cycle(place: Place, year: Slug) -> dict[str, Any]:
     state = queries.state(place, year)
     sizes = kept.sizes(place, year, state)
 
-    def one(name: str) -> tuple[str, str, str]:
+    def describe_file(name: str) -> tuple[str, str, str]:
         """Return (file name, formatted size, URL) for one of the cycle's open data files."""
         return name, _size(sizes[name]), _address(place, year, name)
 
@@ -84,16 +84,18 @@ def cycle(place: Place, year: Slug) -> dict[str, Any]:
                 "title": table.en if language() == "en" else table.zh,
                 "about": table.about_en if language() == "en" else table.about_zh,
                 "name": table.name,
-                "files": [one(f"{table.name}.{ending}") for ending in ("csv", "json")],
+                "files": [describe_file(f"{table.name}.{extension}") for extension in ("csv", "json")],
                 "in_words": _address(place, year, f"{table.name}{making.IN_WORDS}"),
             }
             for table in TABLES.values()
         ],
         "standards": [
-            (title, _(about), *one(name)) for name, (title, about) in STANDARDS.items() if name in sizes
+            (title, _(description), *describe_file(name))
+            for name, (title, description) in STANDARDS.items()
+            if name in sizes
         ],
         "rounds": [
-            (name.removeprefix("rounds/"), _(ROUND_FILES[name.partition(".")[2]]), *one(name)[1:])
+            (name.removeprefix("rounds/"), _(ROUND_FILES[name.partition(".")[2]]), *describe_file(name)[1:])
             for name in sizes
             if name.startswith("rounds/")
         ],

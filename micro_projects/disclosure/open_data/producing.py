@@ -57,25 +57,27 @@ def dataset(
     Raises `Refused` (404) if empty.
     """
     state = queries.state(place, year)
-    told = queries.of_cycle(state.cycle_id, upto, also)
+    entries = queries.of_cycle(state.cycle_id, upto, also)
     if only:
-        told = [one for one in told if _bears_on(one, only)]
-    require_found(told or None, NO_CYCLE)
-    return Dataset(where(place, year), told, only)
+        entries = [entry for entry in entries if _bears_on(entry, only)]
+    require_found(entries or None, NO_CYCLE)
+    return Dataset(where(place, year), entries, only)
 
 
 SHARED = ("money.", "redaction")
 """Prefixes of the entry kinds about other projects that one project's files and evidence bundle also include."""
 
 
-def _bears_on(told: Disclosure, code: str) -> bool:
+def _bears_on(entry: Disclosure, code: str) -> bool:
     """Return whether a log entry belongs in the open data of the project `code`: it is about that project, is not
     about any proposal or project, or concerns money or a redaction.
 
     This must match its evidence bundle, from which the verifier regenerates the files and their timestamps.
     """
     return (
-        told.about == code or told.about_kind not in ("proposal", "project") or told.kind.startswith(SHARED)
+        entry.about == code
+        or entry.about_kind not in ("proposal", "project")
+        or entry.kind.startswith(SHARED)
     )
 
 
@@ -88,8 +90,8 @@ NEWEST = 600
 
 def of_place(place: Place) -> Dataset | None:
     """Load an area's latest notices, sessions and forums from all cycles as a `Dataset`; None if there are none."""
-    told = queries.of_place(place.path, (*NOTICES, *SESSIONS), NEWEST)
-    return Dataset(where(place, 0), told) if told else None
+    entries = queries.of_place(place.path, (*NOTICES, *SESSIONS), NEWEST)
+    return Dataset(where(place, 0), entries) if entries else None
 
 
 PAYING = (

@@ -68,11 +68,11 @@ def states(
         query = query.where(SubjectRow.place_id == place_id)
     if year is not None:
         query = query.where(Cycle.ordinal == slug_to_ordinal(year))
-    found = {}
+    versions = {}
     for row in db.session.execute(query):
         slug = make_slug(row[2], row[3])
-        found[row[0], slug] = State(row[1], slug, *row[4:])
-    return found
+        versions[row[0], slug] = State(row[1], slug, *row[4:])
+    return versions
 
 
 def state(place: Place, year: Slug) -> State:
@@ -91,12 +91,12 @@ Also = Sequence[ColumnElement[bool]]
 
 def of_cycle(cycle_id: int, upto: Mapping[str, int] | None = None, also: Also = ()) -> list[Disclosure]:
     """Return a cycle's log entries in log order, limited to the log sizes in `upto`, in two queries."""
-    own = SubjectRow.cycle_id == cycle_id
-    query = _entries().where(or_(own, *also))
+    in_cycle = SubjectRow.cycle_id == cycle_id
+    query = _entries().where(or_(in_cycle, *also))
     if also:  # filter by subject first: no index serves an OR across two tables
-        others = (select(LogEntry.subject_id).where(one).correlate(None) for one in also)
+        others = (select(LogEntry.subject_id).where(condition).correlate(None) for condition in also)
         query = query.where(
-            SubjectRow.id.in_(select(SubjectRow.id).where(own).correlate(None).union(*others))
+            SubjectRow.id.in_(select(SubjectRow.id).where(in_cycle).correlate(None).union(*others))
         )
     return _read(query, upto)
 
@@ -158,12 +158,12 @@ def _read(query: Select[*tuple[Any, ...]], upto: Mapping[str, int] | None) -> li
     ]
     keys = query.with_only_columns(LogEntry.log_id, LogEntry.index).subquery()
     parts: dict[tuple[int, int], dict[str, bytes]] = {}
-    asked = (
+    parts_query = (
         select(ContentPart.log_id, ContentPart.index, ContentPart.name, ContentPart.body)
         .join(keys, and_(keys.c.log_id == ContentPart.log_id, keys.c.index == ContentPart.index))
         .where(or_(*(ContentPart.name.like(name) for name in _TOLD)), ContentPart.body.is_not(None))
     )
-    for log_id, index, name, body in db.session.execute(asked):
+    for log_id, index, name, body in db.session.execute(parts_query):
         parts.setdefault((log_id, index), {})[name] = body or b""
     return [
         _disclosure(entry, log, kind, code, parts.get((entry.log_id, entry.index), {}))

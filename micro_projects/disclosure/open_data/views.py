@@ -61,17 +61,17 @@ def round_file(place: str, year: Slug, name: str) -> Any:
 
 def _sent(place: str, year: Slug, name: str) -> Response:
     """Return the response for a cycle's data file `name`."""
-    one = kept.file(places.community(place), year, name)
+    data_file = kept.file(places.community(place), year, name)
     saved_as = f"{place}-{year}-{name.rpartition('/')[2]}"
-    return answering.answer(one.body, one.sha256, one.at, name, saved_as)
+    return answering.answer(data_file.body, data_file.sha256, data_file.at, name, saved_as)
 
 
 @bp.get("/open-data/firms.<ending>")
 @allow("open_data.read")
 def firms(ending: str) -> Any:
     """Serve the district-wide table of payments per contractor and year."""
-    one = kept.firms(require_found(places.district(), NO_FILE), ending)
-    return answering.answer(one.body, one.sha256, one.at, f"firms.{ending}")
+    data_file = kept.firms(require_found(places.district(), NO_FILE), ending)
+    return answering.answer(data_file.body, data_file.sha256, data_file.at, f"firms.{ending}")
 
 
 @bp.get("/open-data/district.zip", defaults={"words": False})
@@ -86,8 +86,8 @@ def district(words: bool) -> Any:
 @allow("open_data.read")
 def catalog() -> Any:
     """Serve the district's DCAT catalogue for open data portals to harvest."""
-    one = kept.catalog()
-    return answering.answer(one.body, one.sha256, one.at, "catalog.jsonld")
+    data_file = kept.catalog()
+    return answering.answer(data_file.body, data_file.sha256, data_file.at, "catalog.jsonld")
 
 
 @bp.get("/open-data/dictionary")
@@ -101,8 +101,8 @@ def dictionary() -> Any:
 @allow("open_data.read")
 def dictionary_as(ending: str) -> Any:
     """Serve the data dictionary as CSV or JSON."""
-    one = kept.dictionary(ending)
-    return answering.answer(one.body, one.sha256, one.at, f"dictionary.{ending}")
+    data_file = kept.dictionary(ending)
+    return answering.answer(data_file.body, data_file.sha256, data_file.at, f"dictionary.{ending}")
 
 
 @bp.after_request

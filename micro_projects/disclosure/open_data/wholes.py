@@ -25,24 +25,26 @@ def sent(district: Place, in_words: bool) -> Response:
 
     Raises `Refused` with 404 if nothing is published, or 503 if too many archives are being generated.
     """
-    known = {place.id: place for place in places.communities()}
+    communities = {place.id: place for place in places.communities()}
     states = {
-        (known[place].code, split_slug(year)): (known[place], state)
+        (communities[place].code, split_slug(year)): (communities[place], state)
         for (place, year), state in queries.states().items()
-        if place in known
+        if place in communities
     }
     newest = require_found(
         max((state.newest for _, state in states.values() if state.newest), default=None), NO_FILE
     )
     cycles = [Cycle(states[key][0], make_slug(*key[1])) for key in sorted(states)]
     base: str = current_app.extensions["settings"].base_url
-    said = repr((_program(), base, in_words, sorted((key, state) for key, (_, state) in states.items())))
+    etag_source = repr(
+        (_program(), base, in_words, sorted((key, state) for key, (_, state) in states.items()))
+    )
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
-    pieces = Seated(_made(app, district, cycles, newest, in_words))
+    chunks = Seated(_made(app, district, cycles, newest, in_words))
     name = f"{district.code}{'.zh' if in_words else ''}.zip"
-    answer = answering.growing(pieces, hashlib.sha256(said.encode()).hexdigest(), newest, name, name)
-    pieces.sit_for(answer)
-    return answer
+    response = answering.growing(chunks, hashlib.sha256(etag_source.encode()).hexdigest(), newest, name, name)
+    chunks.sit_for(response)
+    return response
 
 
 def _made(
@@ -56,8 +58,8 @@ def _made(
 @cache
 def _program() -> str:
     """Return a hash of this package's source for the ETag, because another version may write different files."""
-    made = hashlib.sha256()
+    digest = hashlib.sha256()
     for path in sorted(Path(__file__).parent.rglob("*.*")):
         if path.suffix in (".py", ".toml"):
-            made.update(path.read_bytes())
-    return made.hexdigest()
+            digest.update(path.read_bytes())
+    return digest.hexdigest()

@@ -55,10 +55,10 @@ def after_holidays(by: Actor, notice: Notice, now: datetime) -> None:
     permit(by, "notice.extend", notice.place_id, notice.path)
     assert notice.ends_at is not None
     calendar = places.calendar()
-    counted = (notice.posted_at, notice.ends_at, places.edition(notice.calendar_version), calendar)
-    require(rules.days_off(*counted), rules.NOT_LONGER)
+    period_args = (notice.posted_at, notice.ends_at, places.edition(notice.calendar_version), calendar)
+    require(rules.days_off(*period_args), rules.NOT_LONGER)
     notice.calendar_version = calendar.version
-    _lengthen(by, notice, "calendar", rules.after_holidays(*counted, now), now)
+    _lengthen(by, notice, "calendar", rules.after_holidays(*period_args, now), now)
 
 
 def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
@@ -68,7 +68,7 @@ def never_posted(by: Actor, notice: Notice, now: datetime) -> None:
     """
     permit(by, "notice.extend", notice.place_id, notice.path)
     assert notice.ends_at is not None
-    require(notice.id in {one.id for one in queries.never_posted(now)}, rules.NOT_LONGER)
+    require(notice.id in {unposted.id for unposted in queries.never_posted(now)}, rules.NOT_LONGER)
     calendar, days = _measure(notice)
     _lengthen(by, notice, "unposted", rules.by_days(notice.ends_at, days, calendar), now)
 
@@ -77,11 +77,15 @@ def posted(by: Actor, notice: Notice, now: datetime) -> None:
     """Handle a notice's first board posting: if it came after the first working day, restart the period from now."""
     calendar, days = _measure(notice)
     late = now >= rules.posting_deadline(notice.posted_at, calendar)
-    if notice.ends_at is None or not late or all(s.released_at for s in notices.subjects(notice.id)):
+    if (
+        notice.ends_at is None
+        or not late
+        or all(subject.released_at for subject in notices.subjects(notice.id))
+    ):
         return
-    fresh = rules.from_posting(now, days, calendar)
-    if fresh.ends > notice.ends_at:
-        _lengthen(by, notice, "posted_late", fresh, now)
+    new_period = rules.from_posting(now, days, calendar)
+    if new_period.ends > notice.ends_at:
+        _lengthen(by, notice, "posted_late", new_period, now)
 
 
 def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> None:
@@ -90,12 +94,16 @@ def posted_again(by: Actor, notice: Notice, since: datetime, now: datetime) -> N
     This happens only once, so that repeatedly tearing it down cannot block a step forever.
     """
     calendar, days = _measure(notice)
-    if notice.ends_at is None or all(s.released_at for s in notices.subjects(notice.id)):
+    if notice.ends_at is None or all(subject.released_at for subject in notices.subjects(notice.id)):
         return
-    whole = down_rules.whole_day(since, min(now, notice.ends_at), calendar)
-    fresh = rules.from_posting(now, days, calendar)
-    if whole and fresh.ends > notice.ends_at and not queries.lengthened(notice.id, "taken_down"):
-        _lengthen(by, notice, "taken_down", fresh, now)
+    was_down_full_day = down_rules.whole_day(since, min(now, notice.ends_at), calendar)
+    new_period = rules.from_posting(now, days, calendar)
+    if (
+        was_down_full_day
+        and new_period.ends > notice.ends_at
+        and not queries.lengthened(notice.id, "taken_down")
+    ):
+        _lengthen(by, notice, "taken_down", new_period, now)
 
 
 def _measure(notice: Notice) -> tuple[Calendar, int]:
@@ -107,34 +115,39 @@ def _measure(notice: Notice) -> tuple[Calendar, int]:
 
 
 def _lengthen(
-    by: Actor, notice: Notice, reason: str, new: Lengthened, now: datetime, outage: Outage | None = None
+    by: Actor,
+    notice: Notice,
+    reason: str,
+    new_period: Lengthened,
+    now: datetime,
+    outage: Outage | None = None,
 ) -> None:
-    """Extend a notice to the period `new`, then publish that and notify. Raises `Refused` unless it is longer."""
-    before = notice.ends_at
-    assert before is not None
-    require(new.ends > before, rules.NOT_LONGER)
+    """Extend a notice to the period `new_period`, then publish that and notify. Raises `Refused` unless it is longer."""
+    old_end = notice.ends_at
+    assert old_end is not None
+    require(new_period.ends > old_end, rules.NOT_LONGER)
     db.session.add(
         NoticeExtension(
             notice_id=notice.id,
             reason=reason,
             outage_id=outage.id if outage else None,
-            ended_at=before,
-            ends_at=new.ends,
+            ended_at=old_end,
+            ends_at=new_period.ends,
             at=now,
         )
     )
     db.session.flush()
-    notice.ends_at = new.ends
-    notice.gate_confirmed_at = rules.no_sooner(new.gate_confirmed, notice.gate_confirmed_at)
-    notice.gate_unconfirmed_at = rules.no_sooner(new.gate_unconfirmed, notice.gate_unconfirmed_at)
-    notice.provisional = notice.provisional or new.provisional
+    notice.ends_at = new_period.ends
+    notice.gate_confirmed_at = rules.no_sooner(new_period.gate_confirmed, notice.gate_confirmed_at)
+    notice.gate_unconfirmed_at = rules.no_sooner(new_period.gate_unconfirmed, notice.gate_unconfirmed_at)
+    notice.provisional = notice.provisional or new_period.provisional
     notice.letter_box_at = None  # the box must be checked again after the new last day
     db.session.flush()
     entry = notices.entry_of(notice)
     ref = Subject(entry.subject_kind or "", entry.subject_id or 0)
     disclose(
         "notice.extended",
-        build_message(WHY[reason], notice=notice.code, before=before, ends=new.ends),
+        build_message(WHY[reason], notice=notice.code, before=old_end, ends=new_period.ends),
         place_id=notice.place_id,
         path=notice.path,
         at=now,
@@ -143,8 +156,8 @@ def _lengthen(
         reason_code=reason,
         facts={
             "calendar": notice.calendar_version,
-            "ended_at": before.isoformat(),
-            "ends_at": new.ends.isoformat(),
+            "ended_at": old_end.isoformat(),
+            "ends_at": new_period.ends.isoformat(),
             "extended_for": reason,
             "notice": notice.code,
             "outage": _outage_facts(outage),

@@ -25,9 +25,12 @@ def outage_before(now: datetime) -> Outage | None:
     """
     since = now - timedelta(days=1)
     recent = db.session.scalars(*_select_outage_before(since))
-    taken = {one: rules.taken(one.starts_at, one.ends_at or now, since, now) for one in recent}
-    outage = max(taken, key=taken.__getitem__, default=None)
-    return outage if outage and taken[outage] >= rules.COUNTS_ON_LAST_DAY else None
+    overlaps = {
+        candidate: rules.taken(candidate.starts_at, candidate.ends_at or now, since, now)
+        for candidate in recent
+    }
+    outage = max(overlaps, key=overlaps.__getitem__, default=None)
+    return outage if outage and overlaps[outage] >= rules.COUNTS_ON_LAST_DAY else None
 
 
 @built_once

@@ -23,10 +23,10 @@ def later_end(
     """
     query = select(Outage).where(or_(Outage.ends_at > since, Outage.ends_at.is_(None)))
     ends = until
-    for one in db.session.scalars(query.order_by(Outage.starts_at)).all():
-        bounds = (one.starts_at, one.ends_at or now, since, ends)
+    for outage in db.session.scalars(query.order_by(Outage.starts_at)).all():
+        bounds = (outage.starts_at, outage.ends_at or now, since, ends)
         if rules.counts(*bounds):
-            require(one.ends_at is not None, rules.DAYS_OWED)
+            require(outage.ends_at is not None, rules.DAYS_OWED)
             ends = rules.after_outage(*bounds, calendar or places.calendar()).ends
     return ends if ends > max(until, now) else None
 

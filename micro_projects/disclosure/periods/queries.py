@@ -77,9 +77,9 @@ def _counts(notice: Notice, outage: Outage) -> bool:
 
 def unsettled(notice: Notice, now: datetime) -> bool:
     """Return whether an ongoing or not yet compensated outage affects the notice's period."""
-    lasting = current_outage()
+    ongoing = current_outage()
     assert notice.ends_at is not None
-    if lasting and rules.counts(lasting.starts_at, now, notice.posted_at, notice.ends_at):
+    if ongoing and rules.counts(ongoing.starts_at, now, notice.posted_at, notice.ends_at):
         return True
     return bool(owed(notice.id))
 
@@ -98,10 +98,12 @@ def seems_over(notice: Notice, now: datetime) -> bool:
 
 def unaccounted() -> ColumnElement[bool]:
     """Return the SQL condition that an `Outage` overlaps a `Notice`'s period and has not been compensated."""
-    added = exists().where(NoticeExtension.notice_id == Notice.id, NoticeExtension.outage_id == Outage.id)
-    long = Outage.seconds >= rules.COUNTS_ON_LAST_DAY.total_seconds()
-    within = Outage.ends_at.is_(None) | (long & (Outage.ends_at > Notice.posted_at))
-    return (Outage.starts_at < Notice.ends_at) & within & ~added.correlate(Notice, Outage)
+    compensated = exists().where(
+        NoticeExtension.notice_id == Notice.id, NoticeExtension.outage_id == Outage.id
+    )
+    is_long = Outage.seconds >= rules.COUNTS_ON_LAST_DAY.total_seconds()
+    overlaps = Outage.ends_at.is_(None) | (is_long & (Outage.ends_at > Notice.posted_at))
+    return (Outage.starts_at < Notice.ends_at) & overlaps & ~compensated.correlate(Notice, Outage)
 
 
 def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -> bool:
@@ -110,7 +112,9 @@ def seems_over_after(notice: Notice, outages: Iterable[Outage], now: datetime) -
     `outages` are its preloaded outages not yet compensated, which avoid a query where possible.
     """
     since, until = notice.posted_at, notice.ends_at
-    lost = until and any(rules.counts(one.starts_at, one.ends_at or now, since, until) for one in outages)
+    lost = until and any(
+        rules.counts(outage.starts_at, outage.ends_at or now, since, until) for outage in outages
+    )
     return bool(lost) and seems_over(notice, now)
 
 
@@ -119,9 +123,9 @@ def select_counted_before() -> Select[Notice]:
     and was unfinished when it changed.
     """
     newest = select(CalendarVersion).order_by(CalendarVersion.id.desc()).limit(1)
-    came = newest.with_only_columns(CalendarVersion.made_at).scalar_subquery()
+    adopted_at = newest.with_only_columns(CalendarVersion.made_at).scalar_subquery()
     return select(Notice).where(
-        few_after(Notice.gate_unconfirmed_at, came),
+        few_after(Notice.gate_unconfirmed_at, adopted_at),
         Notice.calendar_version != cast(newest.with_only_columns(CalendarVersion.id).scalar_subquery(), Text),
         _owed_days(),
     )
@@ -131,10 +135,12 @@ def over_holidays() -> Sequence[Notice]:
     """Return the pending notices with a working day that has since become a holiday, in two queries."""
     calendar = places.calendar()
     return [
-        one
-        for one in db.session.scalars(select_counted_before().order_by(Notice.id)).all()
-        if one.ends_at
-        and rules.days_off(one.posted_at, one.ends_at, places.edition(one.calendar_version), calendar)
+        notice
+        for notice in db.session.scalars(select_counted_before().order_by(Notice.id)).all()
+        if notice.ends_at
+        and rules.days_off(
+            notice.posted_at, notice.ends_at, places.edition(notice.calendar_version), calendar
+        )
     ]
 
 
@@ -159,10 +165,10 @@ def _never_posted(notice_id: int, now: datetime) -> Select[Notice, datetime]:
 
 def select_never_posted(now: Moment) -> Select[Notice, datetime]:
     """Return a query for (notice, unposted since) of ended notices on no board and not yet extended for that."""
-    fell = down_queries.last_fell()
+    down_times = down_queries.last_fell()
     return (
-        select(Notice, func.coalesce(fell.c.at, Notice.posted_at, type_=UtcDateTime()))
-        .outerjoin(fell, fell.c.notice_id == Notice.id)
+        select(Notice, func.coalesce(down_times.c.at, Notice.posted_at, type_=UtcDateTime()))
+        .outerjoin(down_times, down_times.c.notice_id == Notice.id)
         .where(
             Notice.ends_at <= now,
             _waiting(),

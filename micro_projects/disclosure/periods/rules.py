@@ -95,8 +95,8 @@ def after_holidays(
 ) -> Lengthened:
     """Return the period extended by each working day that became a holiday. New working weekends offset nothing."""
     days = days_off(posted_at, ends_at, counted_by, calendar)
-    told_at = now.replace(microsecond=0)  # match the log's precision
-    return by_days(max(ends_at, told_at - timedelta(hours=12)), days, replace(calendar, replaced=None))
+    announced_at = now.replace(microsecond=0)  # match the log's precision
+    return by_days(max(ends_at, announced_at - timedelta(hours=12)), days, replace(calendar, replaced=None))
 
 
 def by_days(ends_at: datetime, days: int, calendar: Calendar) -> Lengthened:
@@ -124,13 +124,13 @@ def _until(ends: datetime, calendar: Calendar) -> Lengthened:
     check.
     """
 
-    def noon(n: int) -> datetime:
-        """Return noon on the `n`th working day after the notice period's last day."""
-        return calendar_rules.add_working_days(_within(ends), n, calendar) - timedelta(hours=12)
+    def get_noon_after(days: int) -> datetime:
+        """Return noon on the `days`th working day after the notice period's last day."""
+        return calendar_rules.add_working_days(_within(ends), days, calendar) - timedelta(hours=12)
 
-    unconfirmed = noon(calendar_rules.UNCONFIRMED_AFTER)
+    unconfirmed = get_noon_after(calendar_rules.UNCONFIRMED_AFTER)
     provisional = calendar.provisional_between(_within(ends), unconfirmed)
-    return Lengthened(ends, noon(calendar_rules.CONFIRMED_AFTER), unconfirmed, provisional)
+    return Lengthened(ends, get_noon_after(calendar_rules.CONFIRMED_AFTER), unconfirmed, provisional)
 
 
 def _within(ends: datetime) -> datetime:

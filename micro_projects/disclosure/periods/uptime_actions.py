@@ -29,7 +29,7 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
     """
     permit(by, "uptime.beat", 0, "")
     clock = queries.heartbeat("clock")
-    stood_still, before = _gone(clock, now), clock.seen_at if clock else now
+    scheduler_was_down, last_beat_at = _gone(clock, now), clock.seen_at if clock else now
     _seen("clock", now)
     pages = queries.heartbeat("pages")
     outage = queries.current_outage()
@@ -38,7 +38,7 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
             starts_at=pages.seen_at,
             ends_at=None,
             seconds=None,
-            cause="all" if stood_still else "pages",
+            cause="all" if scheduler_was_down else "pages",
             found_at=now,
         )
         db.session.add(outage)
@@ -48,8 +48,8 @@ def beat(by: Actor, served: bool, now: datetime) -> None:
         if outage is not None:
             _end(outage, now)
     # alert once, and not during startup
-    elif outage is not None and before < outage.found_at + NOTICED_AFTER <= now:
-        admins = {one.person_id for one in holders(queries.district().path, now, ("admin",))}
+    elif outage is not None and last_beat_at < outage.found_at + NOTICED_AFTER <= now:
+        admins = {holder.person_id for holder in holders(queries.district().path, now, ("admin",))}
         send_notification(
             admins,
             build_message(LASTS, since={"moment": outage.starts_at.isoformat()}),
@@ -76,9 +76,9 @@ def glance(by: Actor, served: bool, now: datetime) -> None:
         beat(by, served, now)
 
 
-def _gone(last: Heartbeat | None, now: datetime) -> bool:
+def _gone(heartbeat: Heartbeat | None, now: datetime) -> bool:
     """Return whether an uptime heartbeat exists and is at least five minutes old, which counts as an outage."""
-    return last is not None and now - last.seen_at >= NOTICED_AFTER
+    return heartbeat is not None and now - heartbeat.seen_at >= NOTICED_AFTER
 
 
 def _seen(part: str, now: datetime) -> None:

@@ -28,8 +28,8 @@ def heartbeat(part: str) -> Heartbeat | None:
 
 def current_outage() -> Outage | None:
     """Return the ongoing outage, or None."""
-    lasting: Outage | None = db.session.scalar(*_current_outage())
-    return lasting
+    outage: Outage | None = db.session.scalar(*_current_outage())
+    return outage
 
 
 @built_once
@@ -54,10 +54,10 @@ class Gap(NamedTuple):
 
 def outages(limit: int = MOST_OUTAGES) -> Sequence[Gap]:
     """Return the latest outages with their counts of extended notices, newest first."""
-    longer = (
+    extension_count = (
         select(func.count()).where(NoticeExtension.outage_id == Outage.id).correlate(Outage).scalar_subquery()
     )
-    rows = db.session.execute(select(Outage, longer).order_by(Outage.starts_at.desc()).limit(limit))
+    rows = db.session.execute(select(Outage, extension_count).order_by(Outage.starts_at.desc()).limit(limit))
     return [Gap(row[0], row[1]) for row in rows]
 
 

@@ -19,14 +19,14 @@ from micro_projects.web.context import now
 @allow("uptime.read")
 def uptime() -> Any:
     """Show the outages, the notice extensions and how uptime is measured."""
-    total, gaps = uptime_queries.total(), uptime_queries.outages()
+    total, outages = uptime_queries.total(), uptime_queries.outages()
     extensions = uptime_queries.extensions(uptime_queries.MOST_EXTENSIONS + 1)
     return render_template(
         "disclosure/uptime.html",
         total=total,
         share=_share(total),
-        gaps=gaps,
-        times=len(gaps) if len(gaps) < uptime_queries.MOST_OUTAGES else uptime_queries.times_down(),
+        gaps=outages,
+        times=len(outages) if len(outages) < uptime_queries.MOST_OUTAGES else uptime_queries.times_down(),
         extensions=extensions[: uptime_queries.MOST_EXTENSIONS],
         more_extensions=len(extensions) > uptime_queries.MOST_EXTENSIONS,
         why=WHY,
@@ -39,6 +39,6 @@ def _share(total: uptime_queries.Sum) -> str:
     """Format the uptime as a percentage rounded down to two decimals; empty if nothing was measured."""
     if total.since is None or total.seen_at is None or total.seen_at <= total.since:
         return ""
-    whole = (total.seen_at - total.since) // timedelta(seconds=1)
-    served = max(whole - total.seconds, 0) * 10000 // max(whole, 1)
-    return f"{served // 100}.{served % 100:02d}%"
+    total_seconds = (total.seen_at - total.since) // timedelta(seconds=1)
+    basis_points = max(total_seconds - total.seconds, 0) * 10000 // max(total_seconds, 1)
+    return f"{basis_points // 100}.{basis_points % 100:02d}%"

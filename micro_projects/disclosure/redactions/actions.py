@@ -56,8 +56,14 @@ def request(
     require(names, rules.NO_PARTS)
     require(queries.waiting(entry.log_id, entry.index) is None, rules.ASKED_ALREADY)
     content = queries.content(entry.log_id, entry.index)
-    tokens, parts = rules.tokens(names), sorted({n for n in names if not n.startswith(rules.FILE)})
-    require(all(n in content and content[n].body is not None for n in parts), rules.NOT_THERE)
+    tokens, parts = (
+        rules.tokens(names),
+        sorted({requested for requested in names if not requested.startswith(rules.FILE)}),
+    )
+    require(
+        all(requested in content and content[requested].body is not None for requested in parts),
+        rules.NOT_THERE,
+    )
     require({file.token for file in queries.files_beside(entry, tokens)} >= set(tokens), rules.NOT_THERE)
     row = Redaction(
         code=f"{log.code}-{entry.index}-R{queries.next_number(entry.log_id, entry.index)}",
@@ -148,7 +154,7 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
     """Publish and return the log entry stating which parts were redacted, why and by which authorities."""
     names = [part.name for part in queries.parts(row.id)]
     hashes = [file.sha256.hex() for file in queries.files(row)]
-    words = build_message(
+    message = build_message(
         (FILES_HIDDEN if hashes else HIDDEN)[row.ground],
         log=log.code,
         index=row.index,
@@ -159,7 +165,7 @@ def disclose_hidden(row: Redaction, log: Log, now: datetime) -> LogEntry:
     return _disclose(
         row,
         "redaction",
-        words,
+        message,
         now,
         {
             "appeal_until": row.appeal_until.isoformat() if row.appeal_until else None,
@@ -193,8 +199,10 @@ def appeal(by: Actor, row: Redaction, text: str, now: datetime) -> None:
         making_up.require_none_owed(since, places.due_after(since, rules.APPEAL_DAYS), now)
     require(in_time, rules.APPEAL_OVER)
     require(text.strip(), rules.NO_REASON)
-    mine = [one for one in queries.open_appeals(row.id) if one.person_id == by.id]
-    require(not mine, rules.APPEALED)
+    own_appeals = [
+        open_appeal for open_appeal in queries.open_appeals(row.id) if open_appeal.person_id == by.id
+    ]
+    require(not own_appeals, rules.APPEALED)
     db.session.add(
         RedactionAppeal(
             redaction_id=row.id,
@@ -228,17 +236,17 @@ def decide_appeal(by: Actor, row: Redaction, upheld: bool, now: datetime) -> Non
     """
     permit(by, "redaction.decide_appeal", row.place_id, row.path)
     require(not queries.took_part(row, by.id), rules.TOOK_PART)
-    waiting = queries.open_appeals(row.id)
-    require(waiting and row.state == "hidden", rules.NO_APPEAL)
-    for one in waiting:
-        one.decided_by, one.decided_at, one.upheld = by.id, now, upheld
+    appeals = queries.open_appeals(row.id)
+    require(appeals and row.state == "hidden", rules.NO_APPEAL)
+    for open_appeal in appeals:
+        open_appeal.decided_by, open_appeal.decided_at, open_appeal.upheld = by.id, now, upheld
     journal.write_audit_entry(by, "redaction.decide_appeal", _ref(row), now, code=row.code, upheld=upheld)
-    words = build_message(UPHELD if upheld else REJECTED, code=row.code)
+    message = build_message(UPHELD if upheld else REJECTED, code=row.code)
     if upheld:
         restore(by, row, now)
     else:
-        _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": False})
-    _tell({one.person_id for one in waiting}, row, words, now)
+        _disclose(row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": False})
+    _tell({open_appeal.person_id for open_appeal in appeals}, row, message, now)
 
 
 def restore(by: Actor, row: Redaction, now: datetime) -> None:
@@ -253,8 +261,8 @@ def restore(by: Actor, row: Redaction, now: datetime) -> None:
         file_actions.unseal(file)
     db.session.flush()
     disclosure_hooks.redaction_changed.emit(row.log_id, row.index)
-    words = build_message(UPHELD, code=row.code)
-    _disclose(row, "redaction.appeal_decided", words, now, {"redaction": row.code, "upheld": True})
+    message = build_message(UPHELD, code=row.code)
+    _disclose(row, "redaction.appeal_decided", message, now, {"redaction": row.code, "upheld": True})
 
 
 def lengthen(by: Actor, row: Redaction, now: datetime) -> bool:
@@ -286,14 +294,16 @@ def destroy(by: Actor, row: Redaction, now: datetime) -> None:
         sealed.sentence_facts = ""
     if names:
         sheet_actions.destroy(row.log_id, row.index)  # the PDFs contain the redacted content
-    kept = queries.archived(row)
-    for file in (files := [one for one in queries.files(row) if one.id not in kept]):
+    archived_ids = queries.archived(row)
+    for file in (
+        files := [candidate for candidate in queries.files(row) if candidate.id not in archived_ids]
+    ):
         file_actions.destroy(file)
     if names or files:
-        words = build_message(
+        message = build_message(
             FILES_DESTROYED if files else DESTROYED, code=row.code, count=len(names) + len(files)
         )
-        _disclose(row, "redaction.destroyed", words, now, {"parts": names, "redaction": row.code})
+        _disclose(row, "redaction.destroyed", message, now, {"parts": names, "redaction": row.code})
 
 
 def _set_sentence(row: Redaction, facts: str) -> None:
@@ -306,7 +316,7 @@ def _set_sentence(row: Redaction, facts: str) -> None:
 
 
 def _disclose(
-    row: Redaction, kind: str, words: Sentence, now: datetime, facts: dict[str, object]
+    row: Redaction, kind: str, message: Sentence, now: datetime, facts: dict[str, object]
 ) -> LogEntry:
     """Publish and return a log entry about a redaction, under the redacted entry's subject."""
     entry = db.session.get_one(LogEntry, (row.log_id, row.index))
@@ -315,7 +325,7 @@ def _disclose(
         ref = Subject(entry.subject_kind, entry.subject_id)
     return disclose(
         kind,
-        words,
+        message,
         place_id=row.place_id,
         path=row.path,
         at=now,
@@ -326,9 +336,9 @@ def _disclose(
     )
 
 
-def _tell(people: Iterable[int | None], row: Redaction, words: Sentence, now: datetime) -> None:
+def _tell(people: Iterable[int | None], row: Redaction, message: Sentence, now: datetime) -> None:
     """Send `people` a notification that links to the redaction's page."""
-    send_notification(people, words, f"/redactions/{row.code}", now)
+    send_notification(people, message, f"/redactions/{row.code}", now)
 
 
 def _ref(row: Redaction) -> Subject:

@@ -38,35 +38,39 @@ def withheld() -> Iterator[Finding]:
             or_(and_(ContentPart.body.is_(None), ~in_force), and_(ContentPart.body.is_not(None), in_force))
         )
     )
-    for code, index, name, gone in db.session.execute(query):
-        what = "is gone without a redaction" if gone else "is there in spite of a redaction"
-        yield Finding(WITHHELD, f"log {code}: entry {index}: part {name} {what}")
+    for code, index, name, is_missing in db.session.execute(query):
+        problem = "is gone without a redaction" if is_missing else "is there in spite of a redaction"
+        yield Finding(WITHHELD, f"log {code}: entry {index}: part {name} {problem}")
 
 
 def disclosed() -> Iterator[Finding]:
     """Yield a finding for each confirmed redaction that was not published, or is destroyed but still has content."""
-    said = exists().where(LogEntry.kind == "redaction", LogEntry.issued_at >= Redaction.confirmed_at)
-    query = select(Redaction.code).where(Redaction.state.in_(("hidden", "restored", "destroyed")), ~said)
+    was_published = exists().where(LogEntry.kind == "redaction", LogEntry.issued_at >= Redaction.confirmed_at)
+    query = select(Redaction.code).where(
+        Redaction.state.in_(("hidden", "restored", "destroyed")), ~was_published
+    )
     for code in db.session.scalars(query):
         yield Finding(WITHHELD, f"redaction {code} was not disclosed")
-    left = (
+    undestroyed = (
         select(Redaction.code)
         .join(RedactionPart, RedactionPart.redaction_id == Redaction.id)
         .where(Redaction.state == "destroyed", RedactionPart.body.is_not(None))
     )
-    for code in db.session.scalars(left):
+    for code in db.session.scalars(undestroyed):
         yield Finding(WITHHELD, f"redaction {code}: bytes said to be destroyed are still here")
 
 
 def files() -> Iterator[Finding]:
     """Yield a finding for each photo or document that is hidden without a redaction, or visible despite one."""
     in_force = select(Redaction.files).where(Redaction.state.in_(("hidden", "destroyed")))
-    named = set(" ".join(db.session.scalars(in_force)).split())
-    query = select(File).where(or_(File.sealed_alt.is_not(None), File.token.in_(named)))
+    redacted_tokens = set(" ".join(db.session.scalars(in_force)).split())
+    query = select(File).where(or_(File.sealed_alt.is_not(None), File.token.in_(redacted_tokens)))
     for file in db.session.scalars(query):
-        if file.is_withheld != (file.token in named):
-            what = "is gone without a redaction" if file.is_withheld else "is there in spite of a redaction"
-            yield Finding(WITHHELD, f"the file {file.token} {what}")
+        if file.is_withheld != (file.token in redacted_tokens):
+            problem = (
+                "is gone without a redaction" if file.is_withheld else "is there in spite of a redaction"
+            )
+            yield Finding(WITHHELD, f"the file {file.token} {problem}")
 
 
 CHECKS = (withheld, disclosed, files)

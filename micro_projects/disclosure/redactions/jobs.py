@@ -99,8 +99,8 @@ def _home() -> Path:
 
 def late(now: datetime) -> Iterator[Due]:
     """Yield a job item for each redaction appeal that is newly overdue."""
-    for one in redaction_overdue.late(now):
-        yield Due(str(one.appeal.id), one.due_at)
+    for late_appeal in redaction_overdue.late(now):
+        yield Due(str(late_appeal.appeal.id), late_appeal.due_at)
 
 
 def note_late(due: Due, now: datetime) -> None:

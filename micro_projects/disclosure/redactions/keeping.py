@@ -37,13 +37,13 @@ def lines(home: Path) -> list[Line]:
     path = home / FILE
     if not path.is_file():
         return []
-    found = []
+    records = []
     for line in path.read_bytes().splitlines():
         try:
-            found.append(json.loads(line))
+            records.append(json.loads(line))
         except ValueError:
             continue
-    return found
+    return records
 
 
 def unlisted(home: Path) -> list[Redaction]:
@@ -51,9 +51,11 @@ def unlisted(home: Path) -> list[Redaction]:
 
     They are matched by request time too, because a code can be reused after a restore.
     """
-    listed = _listed(home)
+    recorded = _listed(home)
     query = select(Redaction).where(Redaction.state.in_(rules.SHOWN_STATES)).order_by(Redaction.id)
-    return [row for row in db.session.scalars(query) if (row.code, row.requested_at, row.state) not in listed]
+    return [
+        row for row in db.session.scalars(query) if (row.code, row.requested_at, row.state) not in recorded
+    ]
 
 
 def keep(home: Path, row: Redaction) -> None:
@@ -73,8 +75,8 @@ def keep(home: Path, row: Redaction) -> None:
     home.mkdir(parents=True, exist_ok=True)
     with (home / FILE).open("a+b") as file:
         file.seek(max(file.tell() - 1, 0))
-        after_cut = b"" if file.read(1) in (b"", b"\n") else b"\n"
-        file.write(after_cut + json.dumps(line, ensure_ascii=False, sort_keys=True).encode() + b"\n")
+        separator = b"" if file.read(1) in (b"", b"\n") else b"\n"
+        file.write(separator + json.dumps(line, ensure_ascii=False, sort_keys=True).encode() + b"\n")
         file.flush()
         os.fsync(file.fileno())
 
@@ -87,29 +89,31 @@ def undone(home: Path) -> list[Line]:
     """Return the redactions and reversals recorded in `withheld.jsonl` that the database lacks because an older
     backup was restored.
     """
-    if not (listed := lines(home)):
+    if not (records := lines(home)):
         return []
     query = select(Redaction.code, Redaction.state).where(Redaction.state.in_(rules.SHOWN_STATES))
-    carried = {row.code: row.state for row in db.session.execute(query)}
-    newest = {line["code"]: line for line in listed if line["code"] not in carried and _entry(line)}
-    hidden = {line["code"]: line for line in listed if carried.get(line["code"]) == "hidden"}
-    saved = [line for line in hidden.values() if line["state"] == "restored" and _still_saved(line)]
-    return saved + [line for line in newest.values() if line["state"] in ("hidden", "destroyed")]
+    database_states = {row.code: row.state for row in db.session.execute(query)}
+    newest = {line["code"]: line for line in records if line["code"] not in database_states and _entry(line)}
+    hidden = {line["code"]: line for line in records if database_states.get(line["code"]) == "hidden"}
+    reversals = [line for line in hidden.values() if line["state"] == "restored" and _still_saved(line)]
+    return reversals + [line for line in newest.values() if line["state"] in ("hidden", "destroyed")]
 
 
-def _still_saved(line: Line) -> bool:
+def _still_saved(record: Line) -> bool:
     """Return whether the reversal of a redaction, recorded outside the database, should be replayed after restoring
     a backup.
 
     It should not if the appeal is open again or was decided since, or if a later redaction of the entry was
     reapplied.
     """
-    row = queries.case(line["code"]).redaction
-    since = _at(line.get("state_since")) or row.requested_at  # older releases did not record this time
-    anew = any(one.decided_at is None or one.decided_at > since for one in queries.appeals(row.id))
-    others = [one.redaction for one in queries.of_entry(row.log_id, row.index)]
-    more = any(one.id > row.id and one.again_at for one in others)
-    return row.requested_at == _at(line["requested_at"]) and not anew and not more
+    row = queries.case(record["code"]).redaction
+    since = _at(record.get("state_since")) or row.requested_at  # older releases did not record this time
+    has_newer_appeal = any(
+        appeal.decided_at is None or appeal.decided_at > since for appeal in queries.appeals(row.id)
+    )
+    others = [redacted_part.redaction for redacted_part in queries.of_entry(row.log_id, row.index)]
+    has_later_replay = any(other.id > row.id and other.again_at for other in others)
+    return row.requested_at == _at(record["requested_at"]) and not has_newer_appeal and not has_later_replay
 
 
 def was_destroyed(home: Path, row: Redaction) -> bool:
@@ -125,29 +129,31 @@ def _listed(home: Path) -> set[tuple[str, datetime | None, str]]:
     return {(line["code"], _at(line["requested_at"]), line["state"]) for line in lines(home)}
 
 
-def _entry(line: Line) -> LogEntry | None:
+def _entry(record: Line) -> LogEntry | None:
     """Return the log entry that a redaction record in `withheld.jsonl` refers to, or None if the restored database
     predates it (even if its index was reused).
     """
-    if "issued_at" in line:
-        same = LogEntry.issued_at == _at(line["issued_at"])
+    if "issued_at" in record:
+        same_entry = LogEntry.issued_at == _at(record["issued_at"])
     else:  # recorded by an older release
-        same = LogEntry.issued_at <= _at(line["requested_at"])
+        same_entry = LogEntry.issued_at <= _at(record["requested_at"])
     query = select(LogEntry).join(Log, Log.id == LogEntry.log_id)
-    return db.session.scalar(query.where(Log.code == line["log"], LogEntry.index == line["index"], same))
+    return db.session.scalar(
+        query.where(Log.code == record["log"], LogEntry.index == record["index"], same_entry)
+    )
 
 
 def carry_out(home: Path) -> int:
     """Reapply all redactions missing from a just-restored database, before it is served; return how many."""
-    done = 0
+    count = 0
     db.session.rollback()
     for code in [line["code"] for line in undone(home)]:
         with begin_write() as now:
             for line in undone(home):  # recheck under the write lock
                 if line["code"] == code:
                     again(line, now)
-                    done += 1
-    return done
+                    count += 1
+    return count
 
 
 def again(line: Line, now: datetime) -> None:
@@ -179,37 +185,37 @@ def again(line: Line, now: datetime) -> None:
     actions.disclose_hidden(row, db.session.get_one(Log, entry.log_id), now)
 
 
-def _made(line: Line, entry: LogEntry, now: datetime) -> Redaction:
+def _made(record: Line, entry: LogEntry, now: datetime) -> Redaction:
     """Recreate and return a redaction request from its record in `withheld.jsonl`."""
     row = Redaction(
-        code=line["code"],
+        code=record["code"],
         log_id=entry.log_id,
         index=entry.index,
         place_id=entry.place_id,
         path=entry.path,
-        ground=line["ground"],
-        reference=line["reference"],
-        office=line["office"],
-        requested_by=_known(line["requested_by"]),
-        requested_at=_at(line["requested_at"]) or now,
+        ground=record["ground"],
+        reference=record["reference"],
+        office=record["office"],
+        requested_by=_known(record["requested_by"]),
+        requested_at=_at(record["requested_at"]) or now,
         again_at=now,
-        files=line.get("files", ""),
+        files=record.get("files", ""),
         state=rules.MACHINE.start,
         state_since=now,
     )
     db.session.add(row)
     db.session.flush()
-    for name in line["parts"]:
+    for name in record["parts"]:
         db.session.add(actions.named(row, name))
     db.session.flush()
     return row
 
 
-def _known(person: int | None) -> int | None:
+def _known(person_id: int | None) -> int | None:
     """Return the person id if this database has that person, otherwise None."""
-    return person if person is not None and db.session.get(Person, person) is not None else None
+    return person_id if person_id is not None and db.session.get(Person, person_id) is not None else None
 
 
-def _at(written: str | None) -> datetime | None:
+def _at(text: str | None) -> datetime | None:
     """Parse an ISO timestamp, or return None if there is none."""
-    return datetime.fromisoformat(written) if written else None
+    return datetime.fromisoformat(text) if text else None

@@ -59,22 +59,32 @@ def late(now: datetime) -> Sequence[Late]:
     rows = [(row[0], row[1]) for row in db.session.execute(query)]
     if not rows:
         return []
-    done = set(db.session.scalars(select(DueWork.key).where(DueWork.job == JOB)))
-    found = (Late(appeal, row, due_of(appeal)) for appeal, row in rows if str(appeal.id) not in done)
-    return [one for one in found if one.due_at <= now]
+    published_keys = set(db.session.scalars(select(DueWork.key).where(DueWork.job == JOB)))
+    candidates = (
+        Late(appeal, row, due_of(appeal)) for appeal, row in rows if str(appeal.id) not in published_keys
+    )
+    return [candidate for candidate in candidates if candidate.due_at <= now]
 
 
 def deciders(row: Redaction, now: datetime) -> set[int]:
     """Return the ids of officers who may decide a redaction's appeals: those who took no part in it."""
-    held = {one.person_id for one in holders(row.path, now, tuple(rules.OFFICES))}
-    return held - {row.requested_by, row.confirmed_by, *(one.person_id for one in queries.appeals(row.id))}
+    officer_ids = {holder.person_id for holder in holders(row.path, now, tuple(rules.OFFICES))}
+    return officer_ids - {
+        row.requested_by,
+        row.confirmed_by,
+        *(appeal.person_id for appeal in queries.appeals(row.id)),
+    }
 
 
 def ask_for_another(row: Redaction, due: datetime, now: datetime) -> None:
     """Notify both authorities and the administrator that no impartial officer is available for an appeal."""
-    told = {one.person_id for one in holders(row.path, now, (*rules.OFFICES, "admin"))}
+    recipients = {holder.person_id for holder in holders(row.path, now, (*rules.OFFICES, "admin"))}
     send_notification(
-        told, build_message(ANOTHER, code=row.code, due=due), f"/redactions/{row.code}", now, at_once=True
+        recipients,
+        build_message(ANOTHER, code=row.code, due=due),
+        f"/redactions/{row.code}",
+        now,
+        at_once=True,
     )
 
 

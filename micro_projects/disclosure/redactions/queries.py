@@ -78,8 +78,8 @@ def files_beside(one: LogEntry, tokens: Sequence[str]) -> Sequence[File]:
     subject = select(SubjectRow.id).where(
         SubjectRow.id == one.subject_id, SubjectRow.kind == one.subject_kind
     )
-    those = or_(File.subject_id == subject.scalar_subquery(), File.token.in_(tokens))
-    return open_to_all(those, File.place_id == one.place_id)
+    condition = or_(File.subject_id == subject.scalar_subquery(), File.token.in_(tokens))
+    return open_to_all(condition, File.place_id == one.place_id)
 
 
 def entry_beside(file: File) -> tuple[str, int]:
@@ -92,15 +92,15 @@ def entry_beside(file: File) -> tuple[str, int]:
     subject = require_found(db.session.get(SubjectRow, file.subject_id or 0), NO_ENTRY)
     query = select(Log.code, LogEntry.index).join(Log, Log.id == LogEntry.log_id)
     query = query.where(
-        LogEntry.place_id == file.place_id, *(~LogEntry.kind.startswith(one) for one in NEVER)
+        LogEntry.place_id == file.place_id, *(~LogEntry.kind.startswith(prefix) for prefix in NEVER)
     )
     later = LogEntry.issued_at > file.uploaded_at
     query = query.order_by(later, LogEntry.log_id.desc(), LogEntry.index.desc()).limit(1)
-    near = (
+    candidates = (
         db.session.execute(query.where(LogEntry.subject_kind == kind, LogEntry.subject_id == id_)).first()
         for kind, id_ in ((subject.kind, subject.id), ("cycle", subject.cycle_id))
     )
-    log, index = require_found(next(filter(None, near), None), NO_ENTRY)
+    log, index = require_found(next(filter(None, candidates), None), NO_ENTRY)
     return log, index
 
 
@@ -197,10 +197,12 @@ def without_facts(place_id: int, kinds: Sequence[str]) -> Sequence[Notice]:
 
 def own_words(log_id: int, index: int) -> tuple[set[int], list[str]]:
     """Return the byte sizes of an entry's redacted user texts, and its remaining user texts."""
-    listed = json.loads(db.session.get_one(LogEntry, (log_id, index)).manifest)["parts"]
-    said = {name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")}
-    sizes = {one["size"] for one in listed if said.get(one["name"], b"") is None}
-    return sizes, [body.decode() for body in said.values() if body is not None]
+    manifest_parts = json.loads(db.session.get_one(LogEntry, (log_id, index)).manifest)["parts"]
+    user_texts = {
+        name: part.body for name, part in content(log_id, index).items() if name.startswith("said-")
+    }
+    sizes = {item["size"] for item in manifest_parts if user_texts.get(item["name"], b"") is None}
+    return sizes, [body.decode() for body in user_texts.values() if body is not None]
 
 
 def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[str]]:
@@ -208,15 +210,15 @@ def sentence_entered(subject_id: Any, at: Any, facts: Any) -> list[ScalarSelect[
 
     Both are NULL while the entry's summary is redacted.
     """
-    named = '{"entry":"' + cast(LogEntry.log_id, String) + "-" + cast(LogEntry.index, String) + '"}'
-    of_then = (
+    entry_reference = '{"entry":"' + cast(LogEntry.log_id, String) + "-" + cast(LogEntry.index, String) + '"}'
+    conditions = (
         LogEntry.subject_kind == "project",
         LogEntry.subject_id == subject_id,
         LogEntry.issued_at == at,
     )
     return [
         select(column)
-        .where(*of_then, named == facts, LogEntry.sentence_facts != "")
+        .where(*conditions, entry_reference == facts, LogEntry.sentence_facts != "")
         .correlate_except(LogEntry)
         .scalar_subquery()
         for column in (LogEntry.sentence, LogEntry.sentence_facts)
@@ -228,15 +230,17 @@ def sentence_withheld(subject_id: Any, at: Any, msgid: Any, facts: Any) -> Colum
 
     Redaction clears an entry's message arguments, so this tests for a cleared entry and no intact one at that time.
     """
-    said = select(LogEntry.index).where(
+    entries = select(LogEntry.index).where(
         LogEntry.subject_kind == "project",
         LogEntry.subject_id == subject_id,
         LogEntry.issued_at == at,
         LogEntry.sentence == msgid,
     )
-    said = said.correlate_except(LogEntry)
-    gone, stands = (said.where(LogEntry.sentence_facts == one).exists() for one in ("", facts))
-    return and_(subject_id.is_not(None), gone, ~stands)
+    entries = entries.correlate_except(LogEntry)
+    is_redacted, is_readable = (
+        entries.where(LogEntry.sentence_facts == value).exists() for value in ("", facts)
+    )
+    return and_(subject_id.is_not(None), is_redacted, ~is_readable)
 
 
 def listed(before: int | None, limit: int) -> Sequence[Case]:
@@ -262,14 +266,14 @@ def appeals(redaction_id: int) -> Sequence[RedactionAppeal]:
 
 def open_appeals(redaction_id: int) -> Sequence[RedactionAppeal]:
     """Return the undecided appeals against a redaction, oldest first."""
-    return [one for one in appeals(redaction_id) if one.decided_at is None]
+    return [appeal for appeal in appeals(redaction_id) if appeal.decided_at is None]
 
 
 def took_part(row: Redaction, person_id: int | None) -> bool:
     """Return whether a person requested, confirmed or appealed the redaction, and so cannot decide its appeals."""
     if person_id in (row.requested_by, row.confirmed_by):
         return person_id is not None
-    return any(one.person_id == person_id for one in appeals(row.id))
+    return any(appeal.person_id == person_id for appeal in appeals(row.id))
 
 
 def offices_of(actor: Actor, path: str) -> frozenset[str]:
@@ -307,7 +311,7 @@ def on_desk(actor: Actor) -> Sequence[Redaction]:
     appealed = exists().where(
         RedactionAppeal.redaction_id == Redaction.id, RedactionAppeal.decided_at.is_(None)
     )
-    paths = [h.path for h in actor.holdings if h.role in ("officer", "district")]
+    paths = [holding.path for holding in actor.holdings if holding.role in ("officer", "district")]
     if not paths:
         return []
     query = select(Redaction).where(

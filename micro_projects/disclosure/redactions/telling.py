@@ -37,14 +37,14 @@ class _Encoded(FunctionElement[bytes]):
 
 
 @compiles(_Encoded)
-def _encoded(element: _Encoded, compiler: SQLCompiler, **more: Any) -> str:
+def _encoded(element: _Encoded, compiler: SQLCompiler, **options: Any) -> str:
     """Compile `_Encoded` to SQLite's or PostgreSQL's text-to-bytes conversion."""
-    text = compiler.process(element.clauses, **more)
+    text = compiler.process(element.clauses, **options)
     return f"CAST({text} AS BLOB)" if compiler.dialect.name == "sqlite" else f"convert_to({text}, 'UTF8')"
 
 
 def redact_column(
-    text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *own: Any, at: Any = None
+    text: Any, subject_kind: Any, subject_id: Any, kind: str, part: str, *conditions: Any, at: Any = None
 ) -> ColumnElement[str]:
     """Return a SQL expression for the column `text`, or a "redacted" placeholder if its copies in the subject's
     public log entries are redacted.
@@ -53,8 +53,8 @@ def redact_column(
     part if the column may have changed since, and `at` is when it was published. Text without its own part follows
     the `facts` or `text` part of that time.
     """
-    then = () if at is None else (LogEntry.issued_at == at,)
-    return _told(text, _about(subject_kind, subject_id, kind, part), *own, *then)
+    time_conditions = () if at is None else (LogEntry.issued_at == at,)
+    return _told(text, _about(subject_kind, subject_id, kind, part), *conditions, *time_conditions)
 
 
 def redact_column_among(text: Any, kind: str, *entries: Any) -> ColumnElement[str]:
@@ -78,13 +78,15 @@ def is_withheld(subject_kind: str, subject_id: Any, kind: str, part: str) -> Col
 
 def any_withheld(place_id: Any, kinds: Sequence[str]) -> ColumnElement[bool]:
     """Return the SQL condition that any of an area's entries of these kinds is redacted, as a cheap pre-check."""
-    its = select(LogEntry.kind).where(LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index)
-    there = exists().where(
+    entry_kind = select(LogEntry.kind).where(
+        LogEntry.log_id == Redaction.log_id, LogEntry.index == Redaction.index
+    )
+    has_redaction = exists().where(
         Redaction.state.in_([*map(_fixed, IN_FORCE)]),
         Redaction.place_id == place_id,
-        its.correlate_except(LogEntry).scalar_subquery().in_([*map(_fixed, kinds)]),
+        entry_kind.correlate_except(LogEntry).scalar_subquery().in_([*map(_fixed, kinds)]),
     )
-    return there.correlate_except(Redaction)
+    return has_redaction.correlate_except(Redaction)
 
 
 def through(column: Any, key: Any) -> ScalarSelect[Any]:
@@ -96,37 +98,37 @@ def _about(subject_kind: Any, subject_id: Any, kind: str, part: str) -> Exists:
     """Return an EXISTS clause for the content parts of a subject's log entries whose entry kind starts with `kind`
     and whose name starts with `part`.
     """
-    about = _fixed(subject_kind) if isinstance(subject_kind, str) else subject_kind
-    of_it = (LogEntry.subject_kind == about, LogEntry.subject_id == subject_id)
-    return _parts(part, *of_it, LogEntry.kind.startswith(_fixed(kind)))
+    kind_expression = _fixed(subject_kind) if isinstance(subject_kind, str) else subject_kind
+    of_subject = (LogEntry.subject_kind == kind_expression, LogEntry.subject_id == subject_id)
+    return _parts(part, *of_subject, LogEntry.kind.startswith(_fixed(kind)))
 
 
-def _parts(name: str, *entries: Any) -> Exists:
+def _parts(name: str, *conditions: Any) -> Exists:
     """Return an EXISTS clause for content parts whose name starts with `name`, in log entries matching the SQL
     conditions `entries`.
     """
     return (
         exists()
-        .where(*entries, ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
+        .where(*conditions, ContentPart.log_id == LogEntry.log_id, ContentPart.index == LogEntry.index)
         .where(ContentPart.name.startswith(_fixed(name)))
         .correlate_except(LogEntry, ContentPart)
     )
 
 
-def _told(text: Any, those: Exists, *own: Any) -> ColumnElement[str]:
-    """Return SQL for the column `text`, or a "redacted" placeholder if one of the log content parts in `those` is
+def _told(text: Any, parts: Exists, *conditions: Any) -> ColumnElement[str]:
+    """Return SQL for the column `text`, or a "redacted" placeholder if one of the log content parts in `parts` is
     redacted and none still equals `text`.
 
     `own` adds conditions on the redacted part.
     """
-    gone = and_(
+    is_redacted = and_(
         text != _fixed(""),
-        those.where(ContentPart.body.is_(None), *own),
-        ~those.where(ContentPart.body == _Encoded(text)),
+        parts.where(ContentPart.body.is_(None), *conditions),
+        ~parts.where(ContentPart.body == _Encoded(text)),
     )
-    return case((gone, _fixed(WITHHELD)), else_=text)
+    return case((is_redacted, _fixed(WITHHELD)), else_=text)
 
 
-def _fixed(word: str) -> ColumnElement[str]:
+def _fixed(value: str) -> ColumnElement[str]:
     """Inline a trusted constant as a SQL literal. Binding the dozens on a page would take longer than the query."""
-    return literal_column(f"'{word}'", String)
+    return literal_column(f"'{value}'", String)

@@ -38,7 +38,7 @@ EXCERPT = 60
 def redactions() -> Any:
     """Show the public list of confirmed redactions, newest first."""
     before = paging.after_id() if paging.after() else None
-    page = paging.page(queries.listed(before, paging.SIZE + 1), lambda one: one.redaction.id)
+    page = paging.page(queries.listed(before, paging.SIZE + 1), lambda case: case.redaction.id)
     return render_template(
         "disclosure/redactions.html", page=page, rules=rules, showing=showing, first=before is None
     )
@@ -55,12 +55,12 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
     """Render a redaction's page, including the sealed content if `sealed`. Only officers see unconfirmed requests."""
     case = queries.case(code)
     row, actor = case.redaction, get_actor_or_none()
-    works = may(actor, "redaction.confirm", row.place_id, row.path)
-    require(works or row.state in rules.SHOWN_STATES, rules.NO_REDACTION)
+    is_officer = may(actor, "redaction.confirm", row.place_id, row.path)
+    require(is_officer or row.state in rules.SHOWN_STATES, rules.NO_REDACTION)
     appeals = queries.appeals(row.id)
-    waiting = [one for one in appeals if one.decided_at is None]
-    record_version(max((one.id for one in waiting), default=0))
-    over = row.state == "hidden" and row.appeal_until is not None and row.appeal_until <= now()
+    open_appeals = [appeal for appeal in appeals if appeal.decided_at is None]
+    record_version(max((appeal.id for appeal in open_appeals), default=0))
+    appeal_period_over = row.state == "hidden" and row.appeal_until is not None and row.appeal_until <= now()
     return render_template(
         "disclosure/redaction.html",
         **case._asdict(),
@@ -68,16 +68,18 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
         files=queries.files(row),
         archived=queries.archived(row),
         within_page=files.within_page,
-        content=queries.content(row.log_id, row.index) if works and row.state == "requested" else {},
+        content=queries.content(row.log_id, row.index) if is_officer and row.state == "requested" else {},
         sentence=showing.sentence(case.entry),
         appeals=appeals,
-        waiting=waiting,
-        days_owed=over and row.confirmed_at and making_up.is_owed(row.confirmed_at, rules.APPEAL_DAYS, now()),
-        due=min((redaction_overdue.due_of(one) for one in waiting), default=None),
-        works=works,
+        waiting=open_appeals,
+        days_owed=appeal_period_over
+        and row.confirmed_at
+        and making_up.is_owed(row.confirmed_at, rules.APPEAL_DAYS, now()),
+        due=min((redaction_overdue.due_of(appeal) for appeal in open_appeals), default=None),
+        works=is_officer,
         took_part=actor is not None and queries.took_part(row, actor.person_id),
         confirms=actor is not None and queries.may_confirm(row, actor),
-        appealed=actor is not None and any(one.person_id == actor.person_id for one in waiting),
+        appealed=actor is not None and any(appeal.person_id == actor.person_id for appeal in open_appeals),
         form=form,
         appeal_form=form if isinstance(form, AppealRedaction) else AppealRedaction(),
         decide_form=form if isinstance(form, DecideRedaction) else DecideRedaction(),
@@ -95,8 +97,8 @@ def _page(code: str, form: Any = None, refused: Refused | None = None, sealed: b
 @bp.app_template_global()
 def may_withhold_file(file: File) -> bool:
     """Return whether the current user may request the redaction of this file."""
-    there = file.public and not file.is_withheld
-    return there and may(get_actor_or_none(), "redaction.request", file.place_id, file.path)
+    is_visible = file.public and not file.is_withheld
+    return is_visible and may(get_actor_or_none(), "redaction.request", file.place_id, file.path)
 
 
 @bp.get("/files/<token>/withhold")
@@ -120,15 +122,15 @@ def withhold_form(log: str, index: int) -> Any:
 @allow("redaction.request")
 def withhold(log: str, index: int) -> Any:
     """Create a redaction request from the submitted form."""
-    entry, of_log = queries.entry(log, index)
+    entry, log_row = queries.entry(log, index)
     form = _offered(Withhold(), entry)
     return handle_form(
         form,
         lambda at: actions.request(
-            get_actor(), entry, of_log, form.parts.data, form.ground.data, form.reference.data, at
+            get_actor(), entry, log_row, form.parts.data, form.ground.data, form.reference.data, at
         ),
         lambda refused: _withhold_page(log, index, form, refused),
-        lambda made: url_for("notices.redaction", code=made.code),
+        lambda created: url_for("notices.redaction", code=created.code),
     )
 
 
@@ -137,12 +139,12 @@ def _offered(form: Withhold, entry: LogEntry) -> Withhold:
     content = queries.content(entry.log_id, entry.index)
     form.parts.choices = [
         SelectChoice(name, _("：").join((part_name(name), _excerpt(name, part.media, part.body))))
-        for name, part in sorted(content.items(), key=lambda one: in_order(one[0]))
+        for name, part in sorted(content.items(), key=lambda item: in_order(item[0]))
         if part.body is not None
     ]
     for file in queries.files_beside(entry, rules.tokens(form.parts.data or ())):
-        what = _("照片") if file.is_photo else file.suffix.upper()
-        label = _("%(what)s：%(alt)s（%(at)s）", what=what, alt=file.alt, at=moment(file.uploaded_at))
+        file_type = _("照片") if file.is_photo else file.suffix.upper()
+        label = _("%(what)s：%(alt)s（%(at)s）", what=file_type, alt=file.alt, at=moment(file.uploaded_at))
         form.parts.choices.append(SelectChoice(rules.FILE + file.token, label))
     return form
 
@@ -153,20 +155,20 @@ def _excerpt(name: str, media: str, body: bytes) -> str:
         return str(_("数字、编号和日期，不含单列的姓名和原话"))
     if not media.startswith("text/"):
         return media
-    told = body.decode(errors="replace")
-    return told if len(told) <= EXCERPT else told[:EXCERPT] + "…"
+    text = body.decode(errors="replace")
+    return text if len(text) <= EXCERPT else text[:EXCERPT] + "…"
 
 
 def _withhold_page(log: str, index: int, form: Withhold, refused: Refused | None = None) -> str:
     """Render the redaction request form for a log entry. Raises `Refused` without permission."""
-    entry, of_log = queries.entry(log, index)
+    entry, log_row = queries.entry(log, index)
     require(may(get_actor(), "redaction.request", entry.place_id, entry.path), NOT_ALLOWED)
     if form.parts.choices is None:
         _offered(form, entry)
     return render_template(
         "disclosure/withhold.html",
         entry=entry,
-        log=of_log,
+        log=log_row,
         sentence=showing.sentence(entry),
         form=form,
         extra=format_refusal_lines(refused),
@@ -228,16 +230,16 @@ def decide_redaction(code: str) -> Any:
     """Decide the open appeals against a redaction."""
     form = DecideRedaction()
 
-    def do(at: datetime) -> None:
+    def decide_appeals(at: datetime) -> None:
         """Decide the redaction's open appeals, unless another was filed since the page was loaded."""
         row = _one(code)
-        if waiting := queries.open_appeals(row.id):
-            require_unchanged(max(one.id for one in waiting))
+        if open_appeals := queries.open_appeals(row.id):
+            require_unchanged(max(appeal.id for appeal in open_appeals))
         actions.decide_appeal(get_actor(), row, form.upheld.data == "yes", at)
 
     return handle_form(
         form,
-        do,
+        decide_appeals,
         lambda refused: _page(code, form, refused),
         url_for("notices.redaction", code=code),
     )

@@ -24,8 +24,8 @@ def keep(
     """Store a notice's PDFs, given by format, for checkpoint `head`. Formats already stored are left unchanged."""
     permit(by, "notice.make_sheet", notice.place_id, notice.path)
     of_edition = (NoticeSheet.notice_id == notice.id, NoticeSheet.edition == edition)
-    there = set(db.session.scalars(select(NoticeSheet.form).where(*of_edition)))
-    missing = {form: pdf for form, pdf in forms.items() if form not in there}
+    stored_formats = set(db.session.scalars(select(NoticeSheet.form).where(*of_edition)))
+    missing = {form: pdf for form, pdf in forms.items() if form not in stored_formats}
     if not missing:
         return
     db.session.add_all(

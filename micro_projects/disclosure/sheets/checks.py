@@ -30,8 +30,12 @@ def missing() -> Iterator[Finding]:
         LogCheckpoint.size > Notice.log_index,
         LogCheckpoint.signed_at < now() - SOON,
     )
-    made = select(func.count()).where(NoticeSheet.notice_id == Notice.id).correlate(Notice).scalar_subquery()
-    for code in db.session.scalars(select(Notice.code).where(signed, made < len(FORMS)).order_by(Notice.id)):
+    pdf_count = (
+        select(func.count()).where(NoticeSheet.notice_id == Notice.id).correlate(Notice).scalar_subquery()
+    )
+    for code in db.session.scalars(
+        select(Notice.code).where(signed, pdf_count < len(FORMS)).order_by(Notice.id)
+    ):
         yield Finding(SHEETS, f"notice {code} has no printed sheet; nobody can report it posted")
 
 

@@ -27,32 +27,34 @@ from micro_projects.web.pdf.render import unprintable
 
 def notice(posted: Posted, head: Signed, form: str, base_url: str) -> Data:
     """Return the template data for a notice's PDF in the format `form`, with proof under checkpoint `head`."""
-    one, place = posted.notice, posted.place
+    notice_row, place = posted.notice, posted.place
     parts = page_queries.parts(posted.entry)
     facts = page_queries.facts_of(parts)
-    shown = _shown(posted.entry, facts)
+    content = _shown(posted.entry, facts)
     proof = _proof(posted.log.code, posted.entry, head, base_url)
-    runs = one.ends_at is not None
-    return frame(showing.title(one), place.name, one.code) | dict(
+    has_period = notice_row.ends_at is not None
+    return frame(showing.title(notice_row), place.name, notice_row.code) | dict(
         paper=form,
         lead=showing.sentence(posted.entry),
-        note=_notes(one),
-        **shown,
-        period=_period(one) if runs else None,
-        object=printing.ways(base_url, one.code, place, cycles.by_id(one.cycle_id).pack) if runs else None,
-        contact=printing.contact(base_url, one.code, place),
+        note=_notes(notice_row),
+        **content,
+        period=_period(notice_row) if has_period else None,
+        object=printing.ways(base_url, notice_row.code, place, cycles.by_id(notice_row.cycle_id).pack)
+        if has_period
+        else None,
+        contact=printing.contact(base_url, notice_row.code, place),
         ground=""
-        if runs
+        if has_period
         else str(
             _(
                 "依据：%(ground)s。",
-                ground=pack_table.notice_ground(cycles.by_id(one.cycle_id).pack, one.kind),
+                ground=pack_table.notice_ground(cycles.by_id(notice_row.cycle_id).pack, notice_row.kind),
             )
         ),
         issuer=_office(place),
-        issued_on=day(one.posted_at).rpartition(" ")[0],
+        issued_on=day(notice_row.posted_at).rpartition(" ")[0],
         qr=printing.qr(proof),
-        evidence=printing.evidence(proof, one.code),
+        evidence=printing.evidence(proof, notice_row.code),
     )
 
 
@@ -60,8 +62,8 @@ def lacking(posted: Posted) -> list[str]:
     """Return the characters in a notice that the PDF fonts lack, which must be written in by hand."""
     facts = page_queries.facts_of(page_queries.parts(posted.entry))
     with force_chinese():
-        shown = [showing.title(posted.notice), showing.sentence(posted.entry), _shown(posted.entry, facts)]
-    return unprintable(shown)
+        content = [showing.title(posted.notice), showing.sentence(posted.entry), _shown(posted.entry, facts)]
+    return unprintable(content)
 
 
 def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
@@ -78,44 +80,44 @@ def disclosure(leaf: page_queries.Leaf, head: Signed, base_url: str) -> Data:
         lead=showing.sentence(leaf.entry),
         note=str(_("公开时间：%(at)s。", at=moment(leaf.entry.issued_at))),
         answer=answer.body.decode() if answer is not None and answer.body is not None else "",
-        **_shown(leaf.entry, facts, whole=True),
+        **_shown(leaf.entry, facts, in_full=True),
         qr=printing.qr(proof),
         evidence=printing.evidence(proof),
     )
 
 
-def _shown(entry: LogEntry, facts: dict[str, Any] | None, *, whole: bool = False) -> Data:
+def _shown(entry: LogEntry, facts: dict[str, Any] | None, *, in_full: bool = False) -> Data:
     """Return an entry's facts as print data: the cycle rules, plus a summary table or else all the facts.
 
-    `whole` includes all facts and hashes even if there is a summary.
+    `in_full` includes all facts and hashes even if there is a summary.
     """
     if facts is None:
         return {"tables": [], "block": None, "more": str(_("这部分内容已依法遮盖。"))}
-    pack = showing.pack_shown(facts)
-    glance = facts_view.overview(facts)
-    shown = showing.content(entry.kind, facts)
-    tables = printing.packs(pack.parts, pack.before.year if pack.before else None) if pack else []
-    tables += [printing.table(glance)] if glance else []
-    brief = glance is not None and not whole
+    ruleset = showing.pack_shown(facts)
+    overview = facts_view.overview(facts)
+    content = showing.content(entry.kind, facts)
+    tables = printing.packs(ruleset.parts, ruleset.before.year if ruleset.before else None) if ruleset else []
+    tables += [printing.table(overview)] if overview else []
+    brief = overview is not None and not in_full
     return {
         "tables": tables,
-        "block": None if brief or shown.empty else printing.block(shown, hashes=whole),
+        "block": None if brief or content.empty else printing.block(content, hashes=in_full),
         "more": str(_("各项的全文、依据和理由见网页，或到社区服务窗口查阅。")) if brief else "",
     }
 
 
-def _notes(one: Notice) -> str:
+def _notes(notice_row: Notice) -> str:
     """Return the printed notes saying that a notice was extended or that its deadline is provisional."""
-    longer = period_queries.of_notice(one.id)
+    extensions = period_queries.of_notice(notice_row.id)
     notes = []
-    if longer:
+    if extensions:
         text = _(
             "截止时间已经顺延，原定%(before)s。以前贴出的作废，以这一张为准。",
-            before=last_minute(longer[0].ended_at),
+            before=last_minute(extensions[0].ended_at),
         )
         notes.append(str(text))
-    gate = one.gate_unconfirmed_at
-    if one.provisional and gate and places.calendar().provisional_between(one.posted_at, gate):
+    gate = notice_row.gate_unconfirmed_at
+    if notice_row.provisional and gate and places.calendar().provisional_between(notice_row.posted_at, gate):
         notes.append(str(_("工作日历未最后确定，截止时间只会推迟，不会提前。")))
     return "".join(notes)
 
@@ -129,20 +131,20 @@ def _office(place: Place) -> str:
     return str(_("%(place)s（盖章）", place=place.name))
 
 
-def _period(one: Notice) -> Data:
+def _period(notice_row: Notice) -> Data:
     """Return the print data for a notice's deadline, its length and its legal basis."""
-    assert one.ends_at is not None
-    pack = cycles.by_id(one.cycle_id).pack
-    days = pack.for_procedure(one.simplified).notice_days[one.kind]
+    assert notice_row.ends_at is not None
+    ruleset = cycles.by_id(notice_row.cycle_id).pack
+    days = ruleset.for_procedure(notice_row.simplified).notice_days[notice_row.kind]
     count = ngettext(
         "%(at)s公布，公示 %(num)s 个工作日，公布当天不算。",
         "%(at)s公布，公示 %(num)s 个工作日，公布当天不算。",
         days,
-        at=moment(one.posted_at),
+        at=moment(notice_row.posted_at),
     )
-    ground = pack_table.notice_ground(pack, one.kind, simplified=one.simplified)
+    ground = pack_table.notice_ground(ruleset, notice_row.kind, simplified=notice_row.simplified)
     return {
-        "last": last_minute(one.ends_at),
+        "last": last_minute(notice_row.ends_at),
         "count": str(count),
         "law": str(_("期限依据：%(ground)s。", ground=ground)),
     }

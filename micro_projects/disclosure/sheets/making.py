@@ -46,22 +46,24 @@ def make_due(app: Flask) -> int:
     progress: Progress = app.extensions.setdefault("sheets", Progress())
     with app.app_context():
         db.session.rollback()
-        newest, longer = sheet_queries.newest()
-        if longer != progress.longer:  # a period was extended, so the printed deadline is out of date
-            progress.done, progress.longer = 0, longer
+        newest, newest_extension = sheet_queries.newest()
+        if (
+            newest_extension != progress.longer
+        ):  # a period was extended, so the printed deadline is out of date
+            progress.done, progress.longer = 0, newest_extension
         if newest == progress.done:
             return 0
         missing = sheet_queries.incomplete(progress.done, now())
         due = [(row[0], row[1]) for row in missing if row[2] and row[0] not in progress.failed]
-        made = 0
+        generated = 0
         for notice_id, code in due[:MOST]:
             if _made(code):
-                made += 1
+                generated += 1
             else:
                 progress.failed.add(notice_id)
-        left = sheet_queries.incomplete(progress.done, now())
-        progress.done = min((row[0] for row in left), default=newest + 1) - 1
-        return made
+        remaining = sheet_queries.incomplete(progress.done, now())
+        progress.done = min((row[0] for row in remaining), default=newest + 1) - 1
+        return generated
 
 
 def _made(code: str) -> bool:
@@ -70,12 +72,12 @@ def _made(code: str) -> bool:
         edition = sheet_queries.edition(
             queries.notice(code).id
         )  # read first, so that a concurrent extension triggers another edition
-        posted = page_queries.posted(code)
-        head = sheet_queries.newest_head(posted.notice.log_id, posted.notice.log_index)
-        forms = {form: typeset_notice(posted, head, form) for form in FORMS}
+        notice_page = page_queries.posted(code)
+        head = sheet_queries.newest_head(notice_page.notice.log_id, notice_page.notice.log_index)
+        pdfs = {form: typeset_notice(notice_page, head, form) for form in FORMS}
         db.session.rollback()
         with begin_write() as at:
-            sheet_actions.keep(CLOCK_ACTOR, posted.notice, forms, head, at, edition)
+            sheet_actions.keep(CLOCK_ACTOR, notice_page.notice, pdfs, head, at, edition)
     except Exception:
         log.exception("no sheet of %s", code)
         db.session.rollback()

@@ -98,21 +98,25 @@ def evidence(proof: Proof, code: str = "") -> list[list[str]]:
 
 def block(shown: Block, *, hashes: bool = True) -> Data:
     """Convert a block of facts to print template data, omitting hash values unless `hashes` is set."""
-    lines = [(label, one) for label, one in shown.lines if hashes or one.kind != "hash"]
+    lines = [(label, fact) for label, fact in shown.lines if hashes or fact.kind != "hash"]
     return {
         "title": shown.title,
-        "lines": [[label, one.text] for label, one in lines],
-        "prose": [[label, one.text] for label, one in shown.prose],
-        "tables": [table(one, hashes=hashes) for one in shown.tables],
-        "inner": [block(one, hashes=hashes) for one in shown.inner],
+        "lines": [[label, fact.text] for label, fact in lines],
+        "prose": [[label, fact.text] for label, fact in shown.prose],
+        "tables": [table(fact_table, hashes=hashes) for fact_table in shown.tables],
+        "inner": [block(inner, hashes=hashes) for inner in shown.inner],
     }
 
 
 def table(shown: Table, *, hashes: bool = True) -> Data:
     """Convert a fact table to print template data with column widths, omitting hash columns unless `hashes` is set."""
-    kept = [n for n in range(len(shown.columns)) if hashes or not _hashes(row[n] for row in shown.rows)]
-    rows = [[_text(row[n]) for n in kept] for row in shown.rows]
-    return listing(shown.title, [shown.columns[n] for n in kept], rows)
+    columns = [
+        column
+        for column in range(len(shown.columns))
+        if hashes or not _hashes(row[column] for row in shown.rows)
+    ]
+    rows = [[_text(row[column]) for column in columns] for row in shown.rows]
+    return listing(shown.title, [shown.columns[column] for column in columns], rows)
 
 
 def _hashes(cells: Iterable[FormattedFact | None]) -> bool:
@@ -138,11 +142,11 @@ def _from(line: PackLine) -> str:
     return "" if line.source == _(DEFAULT) else str(_("（%(source)s）", source=line.source))
 
 
-def _with(line: PackLine, before: int | None) -> str:
-    """Return a rule's value, followed by its value in the year `before` if the line has one."""
-    if not line.before or before is None:
+def _with(line: PackLine, previous_year: int | None) -> str:
+    """Return a rule's value, followed by its value in the year `previous_year` if the line has one."""
+    if not line.before or previous_year is None:
         return line.value
-    return str(_("%(now)s（%(year)d年：%(value)s）", now=line.value, year=before, value=line.before))
+    return str(_("%(now)s（%(year)d年：%(value)s）", now=line.value, year=previous_year, value=line.before))
 
 
 def _text(cell: FormattedFact | None) -> str:
@@ -156,16 +160,16 @@ def _text(cell: FormattedFact | None) -> str:
 def ways(base_url: str, code: str, place: Any, pack: Pack = _USUAL) -> Data:
     """Return the print data explaining how to object to a notice and when to expect a reply."""
     address = place.address or str(_("社区服务窗口"))
-    ways_ = [
+    channels = [
         (_("窗口"), _("%(address)s，请带身份证，工作人员代办。", address=address)),
         (_("写信"), _("投进社区意见箱，写明公示编号 %(code)s、姓名和电话。", code=code)),
         (_("网上"), _("打开 %(url)s，点“提出异议”。", url=readable(f"{base_url}/notices/{code}"))),
     ]
     if place.phone:
-        ways_.append((_("电话"), _("%(phone)s（咨询）", phone=place.phone)))
+        channels.append((_("电话"), _("%(phone)s（咨询）", phone=place.phone)))
     return {
         "lead": str(_("谁觉得内容不实、结果不妥或者程序不对，都可以在截止前提出异议。")),
-        "ways": [[str(label), str(text)] for label, text in ways_],
+        "ways": [[str(label), str(text)] for label, text in channels],
         "answer": str(
             _(
                 "%(take)d个工作日内受理，受理后%(answer)d个工作日内由没有参与此事的人答复，答复前不进入下一步；可以要求不公开身份。",

@@ -35,8 +35,8 @@ NEVER_SIGNED = Signed(0, merkle.EMPTY_ROOT, b"")
 
 def newest() -> tuple[int, int]:
     """Return the ids of the newest notice and the newest notice period extension, with 0 for none."""
-    longer = select(func.max(NoticeExtension.id)).scalar_subquery()
-    row = db.session.execute(select(func.max(Notice.id), longer)).one()
+    newest_extension = select(func.max(NoticeExtension.id)).scalar_subquery()
+    row = db.session.execute(select(func.max(Notice.id), newest_extension)).one()
     return row[0] or 0, row[1] or 0
 
 
@@ -52,17 +52,17 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
     With `now`, running notices whose PDFs predate an extension are included. `ready` means that the notice is
     signed (or its log has ended) and, for a reprint, that nothing in it is redacted.
     """
-    longer = (
+    extension_count = (
         select(func.count())
         .select_from(NoticeExtension)
         .where(NoticeExtension.notice_id == Notice.id)
         .correlate(Notice)
         .scalar_subquery()
     )
-    over = or_(Notice.ends_at.is_(None), Notice.ends_at <= now) if now else true()
-    made = (
+    has_ended = or_(Notice.ends_at.is_(None), Notice.ends_at <= now) if now else true()
+    pdf_count = (
         select(func.count(func.distinct(NoticeSheet.form)))
-        .where(NoticeSheet.notice_id == Notice.id, over | (NoticeSheet.edition >= longer))
+        .where(NoticeSheet.notice_id == Notice.id, has_ended | (NoticeSheet.edition >= extension_count))
         .correlate(Notice)
         .scalar_subquery()
     )
@@ -73,11 +73,11 @@ def incomplete(after: int, now: datetime | None = None) -> Sequence[tuple[int, s
         .scalar_subquery()
     )
     # an appeal may restore the content
-    waits = _withheld() & exists().where(NoticeSheet.notice_id == Notice.id)
-    ready = ((head > Notice.log_index) | (Notice.log_id < _current())) & ~waits
+    is_blocked = _withheld() & exists().where(NoticeSheet.notice_id == Notice.id)
+    ready = ((head > Notice.log_index) | (Notice.log_id < _current())) & ~is_blocked
     query = (
         select(Notice.id, Notice.code, func.coalesce(ready, False))
-        .where(Notice.id > after, made < len(FORMS))
+        .where(Notice.id > after, pdf_count < len(FORMS))
         .order_by(Notice.id)
     )
     return [(row[0], row[1], bool(row[2])) for row in db.session.execute(query)]

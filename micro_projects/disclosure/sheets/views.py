@@ -74,9 +74,9 @@ def _sheet(code: str, form: str, name: str) -> Response:
 @allow("disclosure.read")
 def disclosure_pdf(log: str, index: int) -> Any:
     """Generate a log entry's PDF. It cites the first checkpoint covering the entry, so the bytes are reproducible."""
-    leaf = page_queries.leaf(log, index)
-    head = sheet_queries.first_head(leaf.log.id, index)
+    entry_page = page_queries.leaf(log, index)
+    head = sheet_queries.first_head(entry_page.log.id, index)
     with acquire_slot(), force_chinese():
-        data = sheet_data.disclosure(leaf, head, current_app.extensions["settings"].base_url)
-        made = typeset("disclosure", data, dated=leaf.entry.issued_at)
-    return pdf(made, f"{log}-{index}")
+        data = sheet_data.disclosure(entry_page, head, current_app.extensions["settings"].base_url)
+        body = typeset("disclosure", data, dated=entry_page.entry.issued_at)
+    return pdf(body, f"{log}-{index}")

@@ -62,11 +62,11 @@ def add_key(by: Actor, log: Log, make: Callable[[int], bytes], now: datetime) ->
     """
     place = _district()
     permit(by, "log.rotate", place.id, place.path)
-    every = queries.keys(log.id)
-    active = [key for key in every if key.until_size is None]
-    require(every, refusals.NOT_SIGNED_YET)
+    all_keys = queries.keys(log.id)
+    active = [key for key in all_keys if key.until_size is None]
+    require(all_keys, refusals.NOT_SIGNED_YET)
     require(len(active) == 1, refusals.ROTATING)
-    number = len(every) + 1
+    number = len(all_keys) + 1
     public = make(number)
     key = LogKey(log_id=log.id, number=number, public=public, from_size=_size(log), from_at=now)
     db.session.add(key)
@@ -91,8 +91,8 @@ def end_key(by: Actor, log: Log, now: datetime) -> LogKey:
     require(not queries.named() or queries.cosigned_size(log.id) > new.from_size, refusals.KEY_NOT_WITNESSED)
     old.until_size, old.until_at = _size(log), now
     facts = {"log": log.code, "key": old.number, "signed_size": old.until_size}
-    said = build_message(KEY_ENDED, log=log.code, n=old.number, size=old.until_size)
-    _tell("log.key_ended", said, facts, place, now)
+    message = build_message(KEY_ENDED, log=log.code, n=old.number, size=old.until_size)
+    _tell("log.key_ended", message, facts, place, now)
     journal.write_audit_entry(by, "log.rotate", None, now, log=log.code, ended=old.number)
     return old
 
@@ -103,10 +103,10 @@ def name_witness(by: Actor, line: str, title: str, now: datetime) -> LogWitness:
     permit(by, "log.witness", place.id, place.path)
     try:
         key = cosignature.parse_key(line)
-    except note.BadNote as bad:
-        raise Refused(refusals.BAD_WITNESS, why=str(bad)) from None
+    except note.BadNote as error:
+        raise Refused(refusals.BAD_WITNESS, why=str(error)) from None
     require(
-        all(key.name != one.name and key.public != one.public for one in queries.named()),
+        all(key.name != existing.name and key.public != existing.public for existing in queries.named()),
         refusals.WITNESS_KNOWN,
     )
     witness = LogWitness(name=key.name, title=title, public=key.public, named_at=now)
@@ -125,32 +125,36 @@ def cosign(
     Anyone may submit them. Raises `Refused` if any is invalid, unregistered or dated in the future. `text` is the
     checkpoint's body, and `real` is the actual time when `now` is a demo's.
     """
-    known = queries.witness_keys()
-    kept = queries.cosigned_at(head.log_id, head.size)
-    new = 0
+    witnesses = queries.witness_keys()
+    stored = queries.cosigned_at(head.log_id, head.size)
+    new_count = 0
     for line in lines:
         try:
-            verifier, seconds = cosignature.verify(line, text, known)
-            seen = datetime.fromtimestamp(seconds, UTC)
-        except (note.BadNote, ValueError, OverflowError, OSError) as bad:
-            raise Refused(refusals.BAD_COSIGNATURE, why=str(bad)) from None
-        require(seen <= (real or now) + MOST_AHEAD, refusals.BAD_COSIGNATURE, why="its time is ahead of ours")
-        witness = known[verifier].id
-        if (witness, seen) in kept or sum(of == witness for of, _at in kept) >= MOST_OF_ONE:
+            verifier, seconds = cosignature.verify(line, text, witnesses)
+            seen_at = datetime.fromtimestamp(seconds, UTC)
+        except (note.BadNote, ValueError, OverflowError, OSError) as error:
+            raise Refused(refusals.BAD_COSIGNATURE, why=str(error)) from None
+        require(
+            seen_at <= (real or now) + MOST_AHEAD, refusals.BAD_COSIGNATURE, why="its time is ahead of ours"
+        )
+        witness = witnesses[verifier].id
+        if (witness, seen_at) in stored or sum(
+            witness_id == witness for witness_id, _at in stored
+        ) >= MOST_OF_ONE:
             continue
-        kept.add((witness, seen))
-        new += 1
+        stored.add((witness, seen_at))
+        new_count += 1
         db.session.add(
             LogCosignature(
                 log_id=head.log_id,
                 size=head.size,
                 witness_id=witness,
-                seen_at=seen,
+                seen_at=seen_at,
                 line=line + "\n",
                 received_at=now,
             )
         )
-    return new
+    return new_count
 
 
 def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, now: datetime) -> Log:
@@ -162,32 +166,40 @@ def succeed(by: Actor, log: Log, why: str, last: Checkpoint | None, host: str, n
     """
     place = _district()
     permit(by, "log.succeed", place.id, place.path)
-    present, signed = _size(log), last.size if last else 0
+    current_size, signed_size = _size(log), last.size if last else 0
     end_alarms(by, log.id, now)
-    begun = begin_log(_next_code(log), host, now)
-    lost = why == "restored" and signed > present
-    kept = queries.signed_size(log.id)  # later entries may have been published since the restore
+    successor = begin_log(_next_code(log), host, now)
+    lost = why == "restored" and signed_size > current_size
+    stored_signed_size = queries.signed_size(
+        log.id
+    )  # later entries may have been published since the restore
     facts = {
         "why": why,
-        "log": begun.code,
-        "origin": begun.origin,
+        "log": successor.code,
+        "origin": successor.origin,
         "predecessor": log.code,
         "predecessor_origin": log.origin,
-        "signed_size": signed,
+        "signed_size": signed_size,
         "signed_root": last.root.hex() if last else None,
-        "held_size": present,
-        "lost_first": kept if lost else None,
-        "lost_last": signed - 1 if lost else None,
+        "held_size": current_size,
+        "lost_first": stored_signed_size if lost else None,
+        "lost_last": signed_size - 1 if lost else None,
     }
-    said = build_message(
-        BEGUN[why], old=log.code, new=begun.code, size=signed, **({"held": kept} if lost else {})
+    message = build_message(
+        BEGUN[why],
+        old=log.code,
+        new=successor.code,
+        size=signed_size,
+        **({"held": stored_signed_size} if lost else {}),
     )
-    leaves = queries.leaves(log.id, kept)
+    leaves = queries.leaves(log.id, stored_signed_size)
     unsigned = {LEAVES: ("application/octet-stream", leaves)} if leaves else None
-    disclose("log.begun", said, place_id=place.id, path=place.path, at=now, facts=facts, attachments=unsigned)
+    disclose(
+        "log.begun", message, place_id=place.id, path=place.path, at=now, facts=facts, attachments=unsigned
+    )
     standing.begin(place, now)
-    journal.write_audit_entry(by, "log.succeed", None, now, log=begun.code, predecessor=log.code, why=why)
-    return begun
+    journal.write_audit_entry(by, "log.succeed", None, now, log=successor.code, predecessor=log.code, why=why)
+    return successor
 
 
 def store_head(
@@ -242,6 +254,6 @@ def _district() -> Place:
     return require_found(db.session.scalar(query), refusals.NO_LOG_YET)
 
 
-def _tell(kind: str, said: Sentence, facts: Mapping[str, Any], place: Place, now: datetime) -> None:
+def _tell(kind: str, message: Sentence, facts: Mapping[str, Any], place: Place, now: datetime) -> None:
     """Publish a log entry of `kind` for an area, with no subject."""
-    disclose(kind, said, place_id=place.id, path=place.path, at=now, facts=facts)
+    disclose(kind, message, place_id=place.id, path=place.path, at=now, facts=facts)

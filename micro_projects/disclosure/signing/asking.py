@@ -31,32 +31,37 @@ def ask(code: str, address: str, client: httpx.Client | None = None) -> int:
     row = log_queries.signed(code)
     head = require_found(row.checkpoint, refusals.NO_LOG_YET)
     text, _signatures = note.split(head.note)
-    known = log_queries.cosigned_size(head.log_id)
+    cosigned_size = log_queries.cosigned_size(head.log_id)
     url = address.rstrip("/") + "/add-checkpoint"
-    with client or httpx.Client(timeout=SECONDS, follow_redirects=False) as asking:
-        answer = _send(asking, url, head, known)
-        if answer.status_code == 409:  # the witness last saw a different size
-            told = answer.text.strip()
+    with client or httpx.Client(timeout=SECONDS, follow_redirects=False) as http:
+        response = _send(http, url, head, cosigned_size)
+        if response.status_code == 409:  # the witness last saw a different size
+            witness_size = response.text.strip()
             require(
-                told.isascii() and told.isdigit() and len(told) < 20 and int(told) <= head.size,
+                witness_size.isascii()
+                and witness_size.isdigit()
+                and len(witness_size) < 20
+                and int(witness_size) <= head.size,
                 NO_ANSWER,
-                why=f"409 {told[:80]}",
+                why=f"409 {witness_size[:80]}",
             )
-            answer = _send(asking, url, head, int(told))
-    require(answer.status_code == 200, NO_ANSWER, why=f"{answer.status_code} {answer.text[:200]}")
+            response = _send(http, url, head, int(witness_size))
+    require(response.status_code == 200, NO_ANSWER, why=f"{response.status_code} {response.text[:200]}")
     with begin_write() as now:
-        return log_actions.cosign(head, text, answer.text.removesuffix("\n").split("\n"), now, real_now())
+        return log_actions.cosign(head, text, response.text.removesuffix("\n").split("\n"), now, real_now())
 
 
-def _send(asking: httpx.Client, url: str, head: LogCheckpoint, old: int) -> httpx.Response:
-    """POST a checkpoint and its consistency proof from size `old` to a witness.
+def _send(http: httpx.Client, url: str, head: LogCheckpoint, old_size: int) -> httpx.Response:
+    """POST a checkpoint and its consistency proof from size `old_size` to a witness.
 
     Raises `Refused` on a network error.
     """
-    proof = page_queries.with_nodes(head.log_id, lambda read: merkle.consistency_proof(old, head.size, read))
-    lines = [f"old {old}", *(b64encode(node).decode() for node in proof)]
+    proof = page_queries.with_nodes(
+        head.log_id, lambda read: merkle.consistency_proof(old_size, head.size, read)
+    )
+    lines = [f"old {old_size}", *(b64encode(node).decode() for node in proof)]
     body = "\n".join(lines) + "\n\n" + head.note
     try:
-        return asking.post(url, content=body.encode())
+        return http.post(url, content=body.encode())
     except httpx.HTTPError as error:
         raise Refused(NO_ANSWER, why=type(error).__name__) from None

@@ -24,18 +24,18 @@ def why_not(head: Head, folder: Path) -> str:
 
     Return an empty string if it continues them or none are saved.
     """
-    remembered = [code for code in log_keys.remembered(folder) if code != head.code]
-    if not remembered:
+    signed_codes = [code for code in log_keys.remembered(folder) if code != head.code]
+    if not signed_codes:
         return ""
-    before = db.session.scalar(select(Log.code).where(Log.id < head.id).order_by(Log.id.desc()).limit(1))
-    if before is None:
-        return f"{head.code} stands alone, and {', '.join(remembered)} was signed from here"
-    told = _begun(head.id)
-    if told.get("predecessor") != before:
-        return f"{head.code} does not begin by naming {before}"
-    last = _last(folder, before)
-    if last and (told.get("signed_size"), told.get("signed_root")) != (last.size, last.root.hex()):
-        return f"{head.code} names another head of {before} than was signed from here"
+    predecessor = db.session.scalar(select(Log.code).where(Log.id < head.id).order_by(Log.id.desc()).limit(1))
+    if predecessor is None:
+        return f"{head.code} stands alone, and {', '.join(signed_codes)} was signed from here"
+    facts = _begun(head.id)
+    if facts.get("predecessor") != predecessor:
+        return f"{head.code} does not begin by naming {predecessor}"
+    last = _last(folder, predecessor)
+    if last and (facts.get("signed_size"), facts.get("signed_root")) != (last.size, last.root.hex()):
+        return f"{head.code} names another head of {predecessor} than was signed from here"
     return ""
 
 

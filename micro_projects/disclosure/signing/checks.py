@@ -29,58 +29,60 @@ SIGNED = "10 signed"
 def heads() -> Iterator[Finding]:
     """Yield a finding for each checkpoint with a wrong root, body or signature."""
     for log in _logs():
-        made = dict(_roots(log))
-        known = log_queries.keys(log.id)
+        roots = dict(_roots(log))
+        all_keys = log_queries.keys(log.id)
         for head in log_queries.checkpoints(log.id):
             where = f"log {log.code} at {head.size}"
-            if made.get(head.size) != head.root:
+            if roots.get(head.size) != head.root:
                 yield Finding(SIGNED, f"{where}: the entries make another root than was signed")
-            keys = log_queries.verifiers(log.origin, log_queries.signing(known, head.size))
+            keys = log_queries.verifiers(log.origin, log_queries.signing(all_keys, head.size))
             try:
                 opened = note.open_note(head.note, keys)
                 signed = len(opened.verified) == len(keys)
                 if not signed or parse(opened.text) != Checkpoint(log.origin, head.size, head.root):
                     yield Finding(SIGNED, f"{where}: the note says something else, or a key did not sign it")
-            except note.BadNote as bad:
-                yield Finding(SIGNED, f"{where}: {bad}")
+            except note.BadNote as error:
+                yield Finding(SIGNED, f"{where}: {error}")
 
 
 def _roots(log: Log) -> Iterator[tuple[int, bytes]]:
     """Yield (size, root) at each checkpoint size, recomputed from the entries in one pass."""
-    wanted = iter(
+    sizes = iter(
         db.session.scalars(
             select(LogCheckpoint.size).where(LogCheckpoint.log_id == log.id).order_by(LogCheckpoint.size)
         ).all()
     )
     peaks: list[tuple[int, bytes]] = []
-    size = next(wanted, None)
+    size = next(sizes, None)
     for index, entry in enumerate(log_queries.entry_bytes(log.id, 0, log.size), 1):
-        level, made = 0, merkle.leaf_hash(entry)
+        level, digest = 0, merkle.leaf_hash(entry)
         while peaks and peaks[-1][0] == level:
-            made = merkle.node_hash(peaks.pop()[1], made)
+            digest = merkle.node_hash(peaks.pop()[1], digest)
             level += 1
-        peaks.append((level, made))
+        peaks.append((level, digest))
         if index == size:
             yield index, merkle.root_of((), after=peaks)
-            size = next(wanted, None)
+            size = next(sizes, None)
 
 
 def cosignatures() -> Iterator[Finding]:
     """Yield a finding for each stored cosignature that does not match its witness, checkpoint or time."""
-    witnesses = {w.id: cosignature.Verifier(w.name, w.public) for w in log_queries.named()}
+    witnesses = {
+        witness.id: cosignature.Verifier(witness.name, witness.public) for witness in log_queries.named()
+    }
     query = select(LogCosignature, LogCheckpoint.note).join(
         LogCheckpoint,
         (LogCheckpoint.log_id == LogCosignature.log_id) & (LogCheckpoint.size == LogCosignature.size),
     )
-    for kept, signed in db.session.execute(query):
+    for stored, signed_note in db.session.execute(query):
         try:
-            text, _lines = note.split(signed)
-            _verifier, at = cosignature.verify(kept.line, text, [witnesses[kept.witness_id]])
-            right = at == int(kept.seen_at.timestamp())
+            text, _lines = note.split(signed_note)
+            _verifier, at = cosignature.verify(stored.line, text, [witnesses[stored.witness_id]])
+            is_valid = at == int(stored.seen_at.timestamp())
         except note.BadNote:
-            right = False
-        if not right:
-            yield Finding(SIGNED, f"a cosignature at {kept.size} is not what its witness signed")
+            is_valid = False
+        if not is_valid:
+            yield Finding(SIGNED, f"a cosignature at {stored.size} is not what its witness signed")
 
 
 def signer() -> Iterator[Finding]:
@@ -88,9 +90,9 @@ def signer() -> Iterator[Finding]:
     head = log_queries.head()
     if head is None:
         return
-    standing = log_queries.alarm(head.id)
-    if standing is not None:
-        yield Finding(SIGNED, f"log {head.code}: nothing is signed since {standing.at}: {standing.what}")
+    alarm = log_queries.alarm(head.id)
+    if alarm is not None:
+        yield Finding(SIGNED, f"log {head.code}: nothing is signed since {alarm.at}: {alarm.what}")
     since = log_queries.waiting_since(head)
     if since is not None and now() - since > log_queries.PATIENCE:
         yield Finding(
@@ -116,9 +118,9 @@ def _memory(head: log_queries.Head, folder: Path) -> Iterator[Finding]:
         yield Finding(
             SIGNED, f"log {head.code}: the signer does not remember the head signed at {head.signed}"
         )
-    here = {signer.verifier.public for signer in log_keys.signers(folder, head.code)}
+    available_keys = {signer.verifier.public for signer in log_keys.signers(folder, head.code)}
     for key in log_queries.signing(log_queries.keys(head.id), head.size + 1):
-        if key.public not in here:
+        if key.public not in available_keys:
             yield Finding(SIGNED, f"log {head.code}: private key {key.number} is not in {folder}")
 
 
@@ -144,19 +146,21 @@ def _was_being_signed(head: log_queries.Head, folder: Path) -> bool:
 def succession() -> Iterator[Finding]:
     """Yield a finding if a log grew after being succeeded, or its successor does not open by citing it."""
     logs = _logs()
-    for before, log in pairwise(logs):
-        last = db.session.scalar(select(func.max(LogEntry.issued_at)).where(LogEntry.log_id == before.id))
+    for predecessor, log in pairwise(logs):
+        last = db.session.scalar(
+            select(func.max(LogEntry.issued_at)).where(LogEntry.log_id == predecessor.id)
+        )
         if last is not None and last > log.made_at:
-            yield Finding(SIGNED, f"log {before.code} grew after {log.code} had begun")
+            yield Finding(SIGNED, f"log {predecessor.code} grew after {log.code} had begun")
         first = db.session.get(LogEntry, (log.id, 0))
         if first is None or first.kind != "log.begun":
             yield Finding(SIGNED, f"log {log.code} does not begin with what it goes on from")
             continue
         part = db.session.get(ContentPart, (log.id, 0, "facts"))
         facts: dict[str, Any] = json.loads(part.body) if part is not None and part.body else {}
-        if facts.get("predecessor") != before.code or facts.get("signed_size", -1) < log_queries.signed_size(
-            before.id
-        ):
+        if facts.get("predecessor") != predecessor.code or facts.get(
+            "signed_size", -1
+        ) < log_queries.signed_size(predecessor.id):
             yield Finding(SIGNED, f"log {log.code} names another log, or less than was signed of it")
 
 

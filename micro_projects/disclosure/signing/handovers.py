@@ -20,22 +20,22 @@ def within(log: Log, size: int) -> list[dict[str, Any]]:
 
     Each has the announcing entry, the first checkpoint covering it, that checkpoint's keys and an inclusion proof.
     """
-    every, found = queries.keys(log.id), []
-    for index in (key.from_size for key in every[1:] if key.from_size < size):
+    all_keys, proofs = queries.keys(log.id), []
+    for index in (key.from_size for key in all_keys[1:] if key.from_size < size):
         head, entry = queries.covering(log.id, index), db.session.get_one(LogEntry, (log.id, index))
         assert head is not None
         proof = page_queries.with_nodes(log.id, partial(merkle.inclusion_proof, index, head.size))
-        found.append(
+        proofs.append(
             {
                 "checkpoint": head.note,
                 "keys": [
-                    key.line for key in queries.verifiers(log.origin, queries.signing(every, head.size))
+                    key.line for key in queries.verifiers(log.origin, queries.signing(all_keys, head.size))
                 ],
                 "disclosure": json.loads(machine_form.form(log.code, entry, page_queries.parts(entry))),
                 "proof": [node.hex() for node in proof],
             }
         )
-    return found
+    return proofs
 
 
 def written(handovers: Sequence[dict[str, Any]]) -> bytes:

@@ -29,10 +29,10 @@ def check(folder: Path) -> None:
     if not folder.exists():
         return
     for path in (folder, *files(folder)):
-        found = path.stat()
-        if found.st_uid != os.geteuid():
+        status = path.stat()
+        if status.st_uid != os.geteuid():
             raise Exposed(f"{path} belongs to another account; run the signer as its owner, or chown it")
-        if found.st_mode & 0o077:
+        if status.st_mode & 0o077:
             mode = "700" if path == folder else "600"
             raise Exposed(f"others may read {path}, which holds the log's keys; run chmod {mode} {path}")
 
@@ -57,8 +57,8 @@ def files(folder: Path) -> list[Path]:
 def alone(folder: Path) -> Iterator[None]:
     """Hold an exclusive lock on the key directory, so that no other process signs or changes keys."""
     folder.mkdir(parents=True, exist_ok=True, mode=0o700)
-    with os.fdopen(os.open(folder / _LOCK, os.O_RDWR | os.O_CREAT, 0o600)) as turn:
-        fcntl.flock(turn, fcntl.LOCK_EX)
+    with os.fdopen(os.open(folder / _LOCK, os.O_RDWR | os.O_CREAT, 0o600)) as lock_file:
+        fcntl.flock(lock_file, fcntl.LOCK_EX)
         yield
 
 
@@ -68,8 +68,8 @@ def is_taken(folder: Path) -> bool:
     This never creates the lock file, since one owned by another account would lock the signer out.
     """
     try:
-        with (folder / _LOCK).open("rb") as turn:
-            fcntl.flock(turn, fcntl.LOCK_SH | fcntl.LOCK_NB)
+        with (folder / _LOCK).open("rb") as lock_file:
+            fcntl.flock(lock_file, fcntl.LOCK_SH | fcntl.LOCK_NB)
     except OSError as error:
         return isinstance(error, BlockingIOError)
     return False
@@ -77,9 +77,9 @@ def is_taken(folder: Path) -> bool:
 
 def make(folder: Path, code: str, number: int, name: str) -> note.Signer:
     """Create, durably store and return a log's private key `number`, reusing one left by a rolled-back transaction."""
-    left = read(folder, code, number)
-    if left is not None and left.name == name:
-        return left
+    existing = read(folder, code, number)
+    if existing is not None and existing.name == name:
+        return existing
     signer = note.Signer(name, os.urandom(note.KEY_BYTES))
     atomic_file.write_atomically(_key(folder, code, number), f"{signer.secret_line}\n".encode())
     return signer
@@ -100,8 +100,8 @@ def signers(folder: Path, code: str) -> list[note.Signer]:
         for path in files(folder)
         if path.name.startswith(f"log-{code}-") and path.suffix == ".key"
     )
-    found = (read(folder, code, int(number)) for number in numbers if number.isdigit())
-    return [signer for signer in found if signer is not None]
+    candidates = (read(folder, code, int(number)) for number in numbers if number.isdigit())
+    return [signer for signer in candidates if signer is not None]
 
 
 def destroy(folder: Path, code: str, number: int) -> None:
@@ -136,18 +136,22 @@ def forget(folder: Path, code: str) -> None:
 
 def remembered(folder: Path) -> list[str]:
     """Return the codes of the logs that have a saved checkpoint in the directory."""
-    every = (path.name for path in files(folder))
-    return [n.removeprefix("log-").removesuffix(".checkpoint") for n in every if n.endswith(".checkpoint")]
+    names = (path.name for path in files(folder))
+    return [
+        name.removeprefix("log-").removesuffix(".checkpoint")
+        for name in names
+        if name.endswith(".checkpoint")
+    ]
 
 
 def set_aside(folder: Path) -> None:
     """Move the signer's files into a new subdirectory, so that a recreated demo starts a new log."""
-    found = files(folder)
-    if not found:
+    paths = files(folder)
+    if not paths:
         return
     aside = folder / f"aside-{len(list(folder.glob('aside-*'))) + 1}"
     aside.mkdir(mode=0o700)
-    for path in found:
+    for path in paths:
         path.rename(aside / path.name)
 
 

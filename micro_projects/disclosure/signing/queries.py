@@ -104,10 +104,10 @@ def all_signed() -> Sequence[Signed]:
 @cache
 def _newest() -> Select[Log, LogCheckpoint]:
     """Return a query for each log joined to its newest checkpoint, if any."""
-    every = aliased(LogCheckpoint)
-    newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
-    at = and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest)
-    return select(Log, LogCheckpoint).outerjoin(LogCheckpoint, at)
+    any_checkpoint = aliased(LogCheckpoint)
+    newest = select(func.max(any_checkpoint.size)).where(any_checkpoint.log_id == Log.id).scalar_subquery()
+    is_newest = and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest)
+    return select(Log, LogCheckpoint).outerjoin(LogCheckpoint, is_newest)
 
 
 def waiting(row: Signed) -> Sequence[LogEntry]:
@@ -179,7 +179,9 @@ def keys(log_id: int) -> Sequence[LogKey]:
 
 def signing(every: Sequence[LogKey], size: int) -> list[LogKey]:
     """Return those of a log's keys that sign a checkpoint of this size."""
-    return [k for k in every if k.from_size < size and (k.until_size is None or size <= k.until_size)]
+    return [
+        key for key in every if key.from_size < size and (key.until_size is None or size <= key.until_size)
+    ]
 
 
 def verifiers(origin: str, every: Sequence[LogKey]) -> list[note.Verifier]:
@@ -234,13 +236,13 @@ def named() -> Sequence[LogWitness]:
 
 def witness_keys() -> dict[cosignature.Verifier, LogWitness]:
     """Return the registered witnesses, keyed by their cosignature verifiers."""
-    return {cosignature.Verifier(w.name, w.public): w for w in named()}
+    return {cosignature.Verifier(witness.name, witness.public): witness for witness in named()}
 
 
 def cosignatures(log_id: int, size: int) -> Sequence[LogCosignature]:
     """Return each witness's latest cosignature on one checkpoint."""
     query = select(LogCosignature).where(LogCosignature.log_id == log_id, LogCosignature.size == size)
-    newest = {c.witness_id: c for c in db.session.scalars(query.order_by(LogCosignature.seen_at))}
+    newest = {row.witness_id: row for row in db.session.scalars(query.order_by(LogCosignature.seen_at))}
     return [newest[key] for key in sorted(newest)]
 
 

@@ -72,13 +72,13 @@ def sign_due(app: Flask) -> int:
                 db.session.rollback()
                 # another process may have signed while we waited for the lock
                 head = log_queries.head() or head
-                done = _pass(head, folder)
+                stored_count = _pass(head, folder)
         except (NotSigned, log_keys.Exposed) as refusal:
             _raise_alarm(head, refusal)
             return 0
-        if done or head.alarm is not None:
+        if stored_count or head.alarm is not None:
             _end_alarms(head)
-            return done
+            return stored_count
         app.extensions[_AT_REST] = head
         return 0
 
@@ -120,15 +120,15 @@ def _pass(head: Head, folder: Path) -> int:
     """
     log_keys.check(folder)
     ring = _keyring(head, folder)
-    kept = _memory(head, folder, ring)
-    if kept is None and head.signed:
+    saved = _memory(head, folder, ring)
+    if saved is None and head.signed:
         raise NotSigned("memory", f"{head.code} is signed to {head.signed}, and nothing here remembers it")
-    if kept is not None:
-        _compare(head, kept)
-    root = extended(head, kept.checkpoint if kept else None)
+    if saved is not None:
+        _compare(head, saved)
+    root = extended(head, saved.checkpoint if saved else None)
     db.session.rollback()
-    if kept is not None and head.signed < kept.checkpoint.size:
-        return _store(head, kept, ring)  # a crash occurred between saving and storing
+    if saved is not None and head.signed < saved.checkpoint.size:
+        return _store(head, saved, ring)  # a crash occurred between saving and storing
     if head.size == head.signed:
         return 0
     checkpoint = Checkpoint(head.origin, head.size, root)
@@ -157,22 +157,22 @@ def _memory(head: Head, folder: Path, ring: Keyring) -> Kept | None:
     text = log_keys.kept(folder, head.code)
     if text is None:
         return None
-    known = log_queries.verifiers(head.origin, ring.stored)
-    known += [signer.verifier for signer in log_keys.signers(folder, head.code)]
+    verifiers = log_queries.verifiers(head.origin, ring.stored)
+    verifiers += [signer.verifier for signer in log_keys.signers(folder, head.code)]
     try:
-        opened = note.open_note(text, known)
+        opened = note.open_note(text, verifiers)
         return Kept(text, parse(opened.text))
-    except note.BadNote as bad:
-        raise NotSigned("memory", f"what was signed last of {head.code} is not readable: {bad}") from None
+    except note.BadNote as error:
+        raise NotSigned("memory", f"what was signed last of {head.code} is not readable: {error}") from None
 
 
 def memory(head: Head, folder: Path) -> Checkpoint | None:
     """Return the last checkpoint saved in the signer's directory, or None if it is missing or invalid."""
     try:
-        kept = _memory(head, folder, Keyring(list(log_queries.keys(head.id)), None))
+        saved = _memory(head, folder, Keyring(list(log_queries.keys(head.id)), None))
     except NotSigned:
         return None
-    return kept.checkpoint if kept else None
+    return saved.checkpoint if saved else None
 
 
 def lost(head: Head, last: Checkpoint) -> str | None:
@@ -194,9 +194,9 @@ def has_old_copy(head: Head, folder: Path) -> bool:
     last = memory(head, folder)
     if last is None or last.origin != head.origin or last.size >= head.signed:
         return False
-    known = log_queries.verifiers(head.origin, log_queries.keys(head.id))
+    verifiers = log_queries.verifiers(head.origin, log_queries.keys(head.id))
     try:
-        newest = parse(note.open_note(log_queries.checkpoint(head.id, head.signed).note, known).text)
+        newest = parse(note.open_note(log_queries.checkpoint(head.id, head.signed).note, verifiers).text)
         extended(head, last)
         extended(head, newest)
     except (NotSigned, note.BadNote):
@@ -214,16 +214,16 @@ def can_sign(head: Head, folder: Path) -> bool:
         return False
 
 
-def _compare(head: Head, kept: Kept) -> None:
+def _compare(head: Head, saved: Kept) -> None:
     """Raise `NotSigned` if the log's origin, size or signed size contradicts the signer's saved checkpoint."""
-    remembered = kept.checkpoint
-    if remembered.origin != head.origin:
-        raise NotSigned("fork", f"{head.code} is now {head.origin}, signed was {remembered.origin}")
-    if head.size < remembered.size:
-        raise NotSigned("shrunk", f"{head.code} has {head.size} entries, signed were {remembered.size}")
-    if head.signed > remembered.size:
+    checkpoint = saved.checkpoint
+    if checkpoint.origin != head.origin:
+        raise NotSigned("fork", f"{head.code} is now {head.origin}, signed was {checkpoint.origin}")
+    if head.size < checkpoint.size:
+        raise NotSigned("shrunk", f"{head.code} has {head.size} entries, signed were {checkpoint.size}")
+    if head.signed > checkpoint.size:
         raise NotSigned(
-            "memory", f"{head.code} is signed to {head.signed}, remembered is {remembered.size}: an old copy"
+            "memory", f"{head.code} is signed to {head.signed}, remembered is {checkpoint.size}: an old copy"
         )
 
 
@@ -233,24 +233,24 @@ def extended(head: Head, kept: Checkpoint | None) -> bytes:
 
     Raises `NotSigned` otherwise.
     """
-    old, was = (kept.size, kept.root) if kept else (0, merkle.EMPTY_ROOT)
+    old_size, old_root = (kept.size, kept.root) if kept else (0, merkle.EMPTY_ROOT)
     try:
-        now, peaks, proof = page_queries.with_nodes(
+        new_root, peaks, proof = page_queries.with_nodes(
             head.id,
             lambda read: (
                 merkle.root(head.size, read),
-                merkle.peaks(old, read),
-                merkle.consistency_proof(old, head.size, read),
+                merkle.peaks(old_size, read),
+                merkle.consistency_proof(old_size, head.size, read),
             ),
         )
     except KeyError:
         raise NotSigned("fork", f"the stored tree of {head.code} has a hole") from None
-    if not merkle.verify_consistency(old, head.size, was, now, proof):
-        raise NotSigned("fork", f"the tree of {head.code} at {head.size} does not extend that at {old}")
-    leaves = map(merkle.leaf_hash, log_queries.entry_bytes(head.id, old, head.size))
-    if merkle.root_of(leaves, after=peaks) != now:
-        raise NotSigned("entries", f"the tree of {head.code} is not over its entries from {old} on")
-    return now
+    if not merkle.verify_consistency(old_size, head.size, old_root, new_root, proof):
+        raise NotSigned("fork", f"the tree of {head.code} at {head.size} does not extend that at {old_size}")
+    leaves = map(merkle.leaf_hash, log_queries.entry_bytes(head.id, old_size, head.size))
+    if merkle.root_of(leaves, after=peaks) != new_root:
+        raise NotSigned("entries", f"the tree of {head.code} is not over its entries from {old_size} on")
+    return new_root
 
 
 def _signers(head: Head, ring: Keyring, size: int, folder: Path) -> list[note.Signer]:
@@ -266,11 +266,11 @@ def _signers(head: Head, ring: Keyring, size: int, folder: Path) -> list[note.Si
     return signers
 
 
-def _store(head: Head, kept: Kept, ring: Keyring) -> int:
+def _store(head: Head, saved: Kept, ring: Keyring) -> int:
     """Store a signed checkpoint in the database, making it public, and return 1."""
     first = ring.first.verifier.public if ring.first else None
     with begin_write() as now:
-        log_actions.store_head(CLOCK_ACTOR, head.id, kept.checkpoint, kept.signed, first, now)
+        log_actions.store_head(CLOCK_ACTOR, head.id, saved.checkpoint, saved.signed, first, now)
     return 1
 
 
@@ -278,9 +278,9 @@ def _raise_alarm(head: Head, refusal: Exception) -> None:
     """Record and log a signing alarm unless already open. `doctor`, `/readyz` and the log's page report it."""
     db.session.rollback()
     what = refusal.what if isinstance(refusal, NotSigned) else "key"
-    standing = log_queries.alarm(head.id)
+    open_alarm = log_queries.alarm(head.id)
     db.session.rollback()
-    if standing is None or standing.what != what:
+    if open_alarm is None or open_alarm.what != what:
         log.error("nothing is signed: %s", refusal)
         with begin_write() as now:
             log_actions.raise_alarm(CLOCK_ACTOR, head.id, what, now)
@@ -288,8 +288,8 @@ def _raise_alarm(head: Head, refusal: Exception) -> None:
 
 def _end_alarms(head: Head) -> None:
     """Resolve the log's open signing alarm, if any, in its own transaction."""
-    standing = log_queries.alarm(head.id)
+    open_alarm = log_queries.alarm(head.id)
     db.session.rollback()
-    if standing is not None:
+    if open_alarm is not None:
         with begin_write() as now:
             log_actions.end_alarms(CLOCK_ACTOR, head.id, now)

@@ -39,10 +39,10 @@ def is_own(settings: Settings) -> bool:
 
 def after_restore(folder: Path, base_url: str) -> Log | None:
     """Start and return a successor log if a restore lost or changed signed entries; otherwise return None."""
-    begun = None
+    successor = None
     while later := _after_one_restore(folder, base_url):
-        begun = later  # the signer may know this log too, from an earlier restore
-    return begun
+        successor = later  # the signer may know this log too, from an earlier restore
+    return successor
 
 
 def _after_one_restore(folder: Path, base_url: str) -> Log | None:
@@ -80,7 +80,7 @@ def _begin(
     log = log_queries.by_id(head.id)
     db.session.rollback()
     with begin_write() as now:
-        begun = actions.succeed(CLOCK_ACTOR, log, why, last, urlsplit(base_url).netloc, now)
+        successor = actions.succeed(CLOCK_ACTOR, log, why, last, urlsplit(base_url).netloc, now)
         if old_copy_in:  # before the commit: the signer would reject the new log otherwise
             log_keys.forget(old_copy_in, head.code)
-        return begun
+        return successor

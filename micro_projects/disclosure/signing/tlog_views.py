@@ -37,7 +37,7 @@ def checkpoint(log: str) -> Any:
     """Serve the newest checkpoint, or the one at `?size=`, with its witness cosignatures."""
     row = log_queries.signed(log)
     head = _asked(row)
-    lines = "".join(seen.line for seen in log_queries.cosignatures(head.log_id, head.size))
+    lines = "".join(cosigned.line for cosigned in log_queries.cosignatures(head.log_id, head.size))
     return _readable((head.note + lines).encode(), PLAIN, FRESH)
 
 
@@ -48,15 +48,15 @@ def cosign(log: str) -> Any:
     """Accept witness cosignature lines for the newest checkpoint or the one at `?size=`; respond with the new
     count.
     """
-    sent = request.stream.read(MOST_SENT + 1)
-    require(len(sent) <= MOST_SENT, log_refusals.BAD_COSIGNATURE, why="too long")
-    lines = sent.decode(errors="replace").removesuffix("\n").split("\n")
+    body = request.stream.read(MOST_SENT + 1)
+    require(len(body) <= MOST_SENT, log_refusals.BAD_COSIGNATURE, why="too long")
+    lines = body.decode(errors="replace").removesuffix("\n").split("\n")
     row = log_queries.signed(log)
     head = _asked(row)
     text, _signatures = note.split(head.note)
     with begin_write() as now:
-        new = log_actions.cosign(head, text, lines, now, real_now())
-    return Response(f"{new}\n", 201 if new else 200, content_type=PLAIN)
+        new_count = log_actions.cosign(head, text, lines, now, real_now())
+    return Response(f"{new_count}\n", 201 if new_count else 200, content_type=PLAIN)
 
 
 # CSRF-exempt: the request is authenticated by its signatures and uses no cookie.
@@ -68,8 +68,8 @@ bp.record_once(lambda setup: setup.app.extensions["csrf"].exempt(f"{__name__}.{c
 def key(log: str) -> Any:
     """Serve the public key lines that signed the newest checkpoint, or the one at `?size=`."""
     row = log_queries.signed(log)
-    every = log_queries.signing(log_queries.keys(row.log.id), _asked(row).size)
-    lines = "".join(f"{one.line}\n" for one in log_queries.verifiers(row.log.origin, every))
+    keys = log_queries.signing(log_queries.keys(row.log.id), _asked(row).size)
+    lines = "".join(f"{verifier.line}\n" for verifier in log_queries.verifiers(row.log.origin, keys))
     return _readable(lines.encode(), PLAIN, FRESH)
 
 
@@ -78,8 +78,8 @@ def key(log: str) -> Any:
 def handovers(log: str) -> Any:
     """Serve the proofs of the log's key rotations as JSON."""
     row = log_queries.signed(log)
-    told = log_handovers.written(log_handovers.within(row.log, row.size))
-    return _readable(told, "application/json", FRESH)
+    body = log_handovers.written(log_handovers.within(row.log, row.size))
+    return _readable(body, "application/json", FRESH)
 
 
 def _asked(row: log_queries.Signed) -> LogCheckpoint:
@@ -134,14 +134,14 @@ def consistency(log: str) -> Any:
             merkle.root(new, read),
         ),
     )
-    told = {"log": row.log.code, "from": old, "to": new, "proof": _hex(proof)}
-    return _proof(**told, from_root=old_root.hex(), to_root=new_root.hex())
+    fields = {"log": row.log.code, "from": old, "to": new, "proof": _hex(proof)}
+    return _proof(**fields, from_root=old_root.hex(), to_root=new_root.hex())
 
 
-def _proof(**told: Any) -> Response:
+def _proof(**fields: Any) -> Response:
     """Return a proof's fields as a JSON response with CORS and ETag headers."""
-    answer = jsonify(told)
-    return _readable(answer.get_data(), "application/json", FRESH)
+    response = jsonify(fields)
+    return _readable(response.get_data(), "application/json", FRESH)
 
 
 def _hex(proof: Sequence[bytes]) -> list[str]:
@@ -151,17 +151,17 @@ def _hex(proof: Sequence[bytes]) -> list[str]:
 
 def _number(name: str, default: int = -1) -> int:
     """Return the integer query parameter `name`; `default` if it is absent and -1 if it is invalid."""
-    typed = request.args.get(name, "")
-    if not typed:
+    text = request.args.get(name, "")
+    if not text:
         return default
-    return -1 if (number := parse_integer(typed)) is None else number
+    return -1 if (number := parse_integer(text)) is None else number
 
 
 def _readable(data: bytes, media: str, caching: str) -> Response:
     """Return a response with CORS headers, the given Cache-Control and an ETag, or 304."""
-    answer = Response(data, content_type=media)
-    answer.headers["Access-Control-Allow-Origin"] = "*"
-    answer.headers["Cache-Control"] = caching
-    answer.set_etag(sha256(data).hexdigest()[:32])
-    answer.make_conditional(request)
-    return answer
+    response = Response(data, content_type=media)
+    response.headers["Access-Control-Allow-Origin"] = "*"
+    response.headers["Cache-Control"] = caching
+    response.set_etag(sha256(data).hexdigest()[:32])
+    response.make_conditional(request)
+    return response

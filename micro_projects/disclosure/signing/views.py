@@ -34,27 +34,27 @@ WHY_NOT = {
 @allow("disclosure.read")
 def logs() -> Any:
     """List all logs, as HTML or JSON according to the Accept header."""
-    found = log_queries.all_signed()
+    all_logs = log_queries.all_signed()
     if "text/html" in request.headers.get("Accept", ""):
-        answer = Response(render_template("disclosure/logs.html", logs=found))
+        response = Response(render_template("disclosure/logs.html", logs=all_logs))
     else:
-        answer = jsonify([_told(each, found) for each in found])
-        answer.headers["Access-Control-Allow-Origin"] = "*"
-        answer.add_etag()
-        answer.make_conditional(request)
-    answer.headers["Vary"] = "Accept"
-    return answer
+        response = jsonify([_told(signed_log, all_logs) for signed_log in all_logs])
+        response.headers["Access-Control-Allow-Origin"] = "*"
+        response.add_etag()
+        response.make_conditional(request)
+    response.headers["Vary"] = "Accept"
+    return response
 
 
-def _told(each: Signed, every: Sequence[Signed]) -> dict[str, Any]:
+def _told(signed_log: Signed, all_logs: Sequence[Signed]) -> dict[str, Any]:
     """Return a log's JSON summary: id, origin, signed size, whether it is the current log, and its successor among
-    `every`.
+    `all_logs`.
     """
-    later = [other.log.code for other in every if other.log.id > each.log.id]
+    later = [other.log.code for other in all_logs if other.log.id > signed_log.log.id]
     return {
-        "id": each.log.code,
-        "origin": each.log.origin,
-        "size": each.size,
+        "id": signed_log.log.code,
+        "origin": signed_log.log.origin,
+        "size": signed_log.size,
         "current": not later,
         "successor": later[0] if later else None,
     }
@@ -65,7 +65,7 @@ def _told(each: Signed, every: Sequence[Signed]) -> dict[str, Any]:
 def one_log(log: str) -> Any:
     """Show a log's latest checkpoint, keys, witnesses and unsigned entries."""
     row = log_queries.signed(log)
-    every = log_queries.all_signed()
+    all_logs = log_queries.all_signed()
     alarm = log_queries.alarm(row.log.id)
     return render_template(
         "disclosure/log.html",
@@ -76,8 +76,8 @@ def one_log(log: str) -> Any:
         alarm=alarm,
         reason=_(WHY_NOT[alarm.what]) if alarm else "",
         waiting=log_queries.waiting(row),
-        before=[one.log for one in every if one.log.id < row.log.id],
-        after=[one.log for one in every if one.log.id > row.log.id],
+        before=[other.log for other in all_logs if other.log.id < row.log.id],
+        after=[other.log for other in all_logs if other.log.id > row.log.id],
         showing=showing,
     )
 
@@ -88,7 +88,7 @@ def log_entries(log: str) -> Any:
     """Show a log's entries, newest first, optionally filtered by kind and community."""
     row, communities = page_queries.log(log), places.communities()
     kind = paging.after("kind") if paging.after("kind") in disclosure_kinds else ""
-    place = next((one for one in communities if one.code == paging.after("place")), None)
+    place = next((community for community in communities if community.code == paging.after("place")), None)
     before = paging.after_id() if paging.after() else None
     rows = page_queries.entries(row.id, before, paging.SIZE + 1, kind, place.path if place else "")
     gettext = catalogue().gettext  # looked up once for over a hundred kinds
@@ -99,7 +99,7 @@ def log_entries(log: str) -> Any:
         showing=showing,
         first=before is None,
         kind=kind,
-        kinds=[(one.code, gettext(one.name)) for one in disclosure_kinds],
+        kinds=[(entry_kind.code, gettext(entry_kind.name)) for entry_kind in disclosure_kinds],
         place=place,
         communities=communities,
     )

@@ -80,7 +80,7 @@ def request_acceptance(
     """
     permit(by, "project.request_acceptance", project.place_id, project.path)
     contract = parties.require_contractor(by, project)
-    unverified = sum(m.state != "verified" for m in queries.milestones(contract.id))
+    unverified = sum(milestone.state != "verified" for milestone in queries.milestones(contract.id))
     require(unverified == 0 or project.purchase, refusals.ACCEPTANCE_EARLY, open=unverified)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     apply_transition(project, MACHINE, "request_acceptance", by=by, at=now)
@@ -95,8 +95,8 @@ def request_acceptance(
     _draw_up_list(project, acceptance, now)
     waiting.complete_task(project, "request_acceptance", now)
     _ask_to_cosign(project, now)
-    words = build_message(REQUESTED, code=project.code, title=project.title)
-    disclose(project, "acceptance_requested", words, now, {"number": acceptance.number})
+    message = build_message(REQUESTED, code=project.code, title=project.title)
+    disclose(project, "acceptance_requested", message, now, {"number": acceptance.number})
     return acceptance
 
 
@@ -111,7 +111,7 @@ def _add_acceptance(project: Project, acceptance: Acceptance, now: datetime) -> 
 def _draw_up_list(project: Project, acceptance: Acceptance, now: datetime) -> None:
     """Create the acceptance checklist from the project's kind and its contract's milestones."""
     contract = parties.contract_in_force(project)
-    titles = [m.title for m in queries.milestones(contract.id)]
+    titles = [milestone.title for milestone in queries.milestones(contract.id)]
     checking.add_items(
         acceptance, acceptance_rules.listed(project.kind, titles, by_kind=project.by_kind), now
     )
@@ -143,9 +143,9 @@ def accept(by: Actor, project: Project, hand_over: HandOver, now: datetime) -> A
     _check_kind(project, acceptance, hand_over)
     require(hand_over.signed_on <= hand_over.in_use_on, acceptance_rules.SIGNED_WHEN)
     # The retention period starts on the first day of use, so that date is bounded.
-    asked = queries.first_asked(project.id)
-    first, today = (at.astimezone(ZONE).date() for at in (asked, now))
-    require(first <= hand_over.in_use_on <= today, acceptance_rules.IN_USE_WHEN, asked=asked)
+    requested_at = queries.first_asked(project.id)
+    first, today = (at.astimezone(ZONE).date() for at in (requested_at, now))
+    require(first <= hand_over.in_use_on <= today, acceptance_rules.IN_USE_WHEN, asked=requested_at)
     acceptance.confirmed_by, acceptance.confirmed_at = by.id, now
     acceptance.maintainer, acceptance.signed_by = hand_over.maintainer, hand_over.signed_by
     acceptance.signed_on, acceptance.in_use_on = hand_over.signed_on, hand_over.in_use_on
@@ -173,17 +173,17 @@ def _check_kind(project: Project, acceptance: Acceptance, hand_over: HandOver) -
 def _describe_acceptance(project: Project, acceptance: Acceptance) -> Sentence:
     """Return the text of the acceptance notice, worded for the project's kind."""
     assert acceptance.in_use_on is not None
-    known = {"code": project.code, "title": project.title}
+    params = {"code": project.code, "title": project.title}
     if project.paperwork == "works":
         return build_message(
-            ACCEPTED, **known, in_use=on(acceptance.in_use_on), maintainer=acceptance.maintainer
+            ACCEPTED, **params, in_use=on(acceptance.in_use_on), maintainer=acceptance.maintainer
         )
     lines = list_lines(parties.contract_in_force(project))
     total = sum(line.quantity for line in lines)
     if project.paperwork == "goods":
-        return build_message(GOODS_ACCEPTED, **known, total=total, custodian=acceptance.maintainer)
+        return build_message(GOODS_ACCEPTED, **params, total=total, custodian=acceptance.maintainer)
     feedback = {"asked": acceptance.participants_asked, "satisfied": acceptance.participants_satisfied}
-    return build_message(SERVICE_ACCEPTED, **known, **feedback, count=len(lines), total=total)
+    return build_message(SERVICE_ACCEPTED, **params, **feedback, count=len(lines), total=total)
 
 
 def _post(
@@ -199,7 +199,7 @@ def _post(
     `corrects` is the earlier notice that this one corrects, if any.
     """
     assert acceptance.in_use_on is not None
-    words, items = _describe_acceptance(project, acceptance), queries.check_items(acceptance.id)
+    message, items = _describe_acceptance(project, acceptance), queries.check_items(acceptance.id)
     reasons = find_skip_reasons(items)
     facts = {
         **({"reason": mark_user_text(reason)} if reason else {}),
@@ -212,7 +212,7 @@ def _post(
         "maintainer": acceptance.maintainer,
         "number": acceptance.number,
     }
-    post(by, "E3", project, words, facts, now, corrects)
+    post(by, "E3", project, message, facts, now, corrects)
 
 
 def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
@@ -230,14 +230,14 @@ def acceptance_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
         return
     take(project, "return_to_rectify" if outcome == "substance" else "accept_again", by=by, at=now)
     project.in_use_on = None  # `retention_until` stays set: it shows that an acceptance was overturned.
-    for what in ("reply_account", "answer_account", "decide_account"):
-        waiting.complete_task(project, what, now)
-    again = Acceptance(because=outcome)
-    copy_columns(last, again, exclude=_NOT_REPEATED)
-    _add_acceptance(project, again, now)
+    for task in ("reply_account", "answer_account", "decide_account"):
+        waiting.complete_task(project, task, now)
+    repeat = Acceptance(because=outcome)
+    copy_columns(last, repeat, exclude=_NOT_REPEATED)
+    _add_acceptance(project, repeat, now)
     if outcome == "substance":
-        words = objections.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
-        checking.fault_of_objection(by, project, again, words, now)
+        fault_text = objections.upheld_answer(notice.id, project.id, outcome) or SEE_DECISION
+        checking.fault_of_objection(by, project, repeat, fault_text, now)
     else:
-        _draw_up_list(project, again, now)
+        _draw_up_list(project, repeat, now)
         _ask_to_cosign(project, now)

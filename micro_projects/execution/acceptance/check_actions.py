@@ -51,13 +51,13 @@ def add_items(acceptance: Acceptance, looks: Sequence[Look], now: datetime) -> l
         CheckItem(
             acceptance_id=acceptance.id,
             number=number,
-            text=look.text,
-            pictured=look.pictured,
+            text=definition.text,
+            pictured=definition.pictured,
             due_at=None,
             state=ITEM.start,
             state_since=now,
         )
-        for number, look in enumerate(looks, queries.last_item(acceptance.id) + 1)
+        for number, definition in enumerate(looks, queries.last_item(acceptance.id) + 1)
     ]
     db.session.add_all(items)
     db.session.flush()
@@ -116,7 +116,7 @@ def reject(by: Actor, project: Project, number: int, fault: Fault, now: datetime
     if number:
         item = acceptance_queries.item(acceptance.id, number)
         rectifiers = {
-            one.turn.by_id for one in acceptance_queries.history(item.id) if one.turn.kind == "answered"
+            event.turn.by_id for event in acceptance_queries.history(item.id) if event.turn.kind == "answered"
         }
         require(
             by.id not in rectifiers, refusals.OWN_WORK
@@ -151,8 +151,8 @@ def mend(
     waiting.complete_task(project, "rectify", now, item.id)
     due = places.due_after(now, pack_of(project).inspect_days)
     waiting.open_task(project, "reinspect", "supervisor", now, due=due, ref_id=item.id, title=item.text)
-    words = build_message(TO_REINSPECT, title=project.title, item=item.text, at=due)
-    inbox.send_notification(parties.supervisors(project), words, url(project), now)
+    message = build_message(TO_REINSPECT, title=project.title, item=item.text, at=due)
+    inbox.send_notification(parties.supervisors(project), message, url(project), now)
     return item
 
 
@@ -184,8 +184,8 @@ def _turn(
 
     Raises `Refused` if a required photo is missing.
     """
-    seen = kind not in ("failed", "answered") or file_id is not None or not item.pictured
-    require(seen, acceptance_rules.PHOTO_NEEDED)
+    has_required_photo = kind not in ("failed", "answered") or file_id is not None or not item.pictured
+    require(has_required_photo, acceptance_rules.PHOTO_NEEDED)
     step = {**acceptance_rules.TICKS, "failed": "fail", "answered": "answer"}[kind]
     apply_transition(item, ITEM, step, by=by, at=now, project=project.id)
     db.session.add(CheckTurn(item_id=item.id, kind=kind, text=text, file_id=file_id, by_id=by.id, at=now))
@@ -196,9 +196,9 @@ def _turn(
 def _fail(by: Actor, project: Project, item: CheckItem, fault: Fault, now: datetime) -> None:
     """Mark a checklist item as failed and give the contractor a task with a rectification deadline."""
     require(fault.text.strip(), refusals.REASON_NEEDED)
-    most = pack_of(project).rectify_days
-    days = most if fault.days is None else fault.days
-    require(1 <= days <= most, acceptance_rules.DAYS_OVER, most=most)
+    max_days = pack_of(project).rectify_days
+    days = max_days if fault.days is None else fault.days
+    require(1 <= days <= max_days, acceptance_rules.DAYS_OVER, most=max_days)
     _turn(by, project, item, "failed", fault.text, fault.file_id, now)
     item.due_at = places.due_after(now, days)
     waiting.open_task(project, "rectify", "contractor", now, due=item.due_at, ref_id=item.id, title=item.text)
@@ -213,11 +213,11 @@ def _go_on(
     Otherwise `by` co-signs and the officer gets a task to confirm.
     """
     items = queries.check_items(acceptance.id)
-    stands = acceptance_rules.stands([item.state for item in items])
-    if stands == "looking":
+    status = acceptance_rules.stands([item.state for item in items])
+    if status == "looking":
         return
     waiting.complete_task(project, "cosign", now)
-    if stands == "open":
+    if status == "open":
         if project.state == "acceptance":
             acceptance.failed_at = acceptance.failed_at or now
             apply_transition(project, MACHINE, "rectify", by=by, at=now)
@@ -234,8 +234,8 @@ def _go_on(
     waiting.open_task(project, "accept", "officer", now, due=due)
     if project.state == "rectifying":
         apply_transition(project, MACHINE, "rectified", by=by, at=now)
-        words = build_message(RECTIFIED, code=project.code, title=project.title)
-        disclose(project, "rectified", words, now, {"number": acceptance.number})
+        message = build_message(RECTIFIED, code=project.code, title=project.title)
+        disclose(project, "rectified", message, now, {"number": acceptance.number})
 
 
 def _disclose_faults(
@@ -243,12 +243,12 @@ def _disclose_faults(
 ) -> None:
     """Notify the contractor of the failed checklist items and publish them with reasons and deadlines."""
     contract = parties.contract_in_force(project)
-    firm = award_queries.firm_person(contract.contractor_id)
+    contractor_person = award_queries.firm_person(contract.contractor_id)
     inbox.send_notification(
-        [firm], build_message(TO_RECTIFY, title=project.title), url(project), now, at_once=True
+        [contractor_person], build_message(TO_RECTIFY, title=project.title), url(project), now, at_once=True
     )
     names = [item.text for item in failed]
-    words = build_message(
+    message = build_message(
         RECTIFY, code=project.code, title=project.title, count=len(names), items={"names": names}
     )
     faults = acceptance_queries.newest_faults([item.id for item in failed])
@@ -264,4 +264,4 @@ def _disclose_faults(
         ],
         "number": acceptance.number,
     }
-    disclose(project, "rectify", words, now, facts)
+    disclose(project, "rectify", message, now, facts)

@@ -30,12 +30,12 @@ TICKS = {"passed": _l("合格"), "not_applicable": _l("不适用"), "failed": _l
 def ticks(items: Sequence[CheckItem], *, with_reason: bool = False) -> Any:
     """Build a form with an optional result field (pass, not applicable, fail) for each given checklist item."""
     fields: dict[str, Any] = {}
-    for one in items:
-        choices = [SelectChoice(key, word) for key, word in TICKS.items() if rules.may_say(one.text, key)]
-        fields[f"item{one.number}"] = RadioField(
-            f"{one.number}. {_(one.text)}", [Optional()], choices=choices
+    for item in items:
+        choices = [SelectChoice(key, label) for key, label in TICKS.items() if rules.may_say(item.text, key)]
+        fields[f"item{item.number}"] = RadioField(
+            f"{item.number}. {_(item.text)}", [Optional()], choices=choices
         )
-    if with_reason and any(rules.may_say(one.text, "not_applicable") for one in items):
+    if with_reason and any(rules.may_say(item.text, "not_applicable") for item in items):
         fields["reason"] = StringField(
             _l("不适用的理由"),
             [at_most(200), reject_personal_numbers],
@@ -46,7 +46,11 @@ def ticks(items: Sequence[CheckItem], *, with_reason: bool = False) -> Any:
 
 def ticked(form: Any) -> dict[int, str]:
     """Return the results selected in the checklist form, keyed by item number."""
-    return {int(f.name.removeprefix("item")): f.data for f in form if f.name.startswith("item") and f.data}
+    return {
+        int(field.name.removeprefix("item")): field.data
+        for field in form
+        if field.name.startswith("item") and field.data
+    }
 
 
 def said_to_fail(item: CheckItem) -> bool:

@@ -44,19 +44,19 @@ def say_impression(
     permit(by, "project.say_impression", project.place_id, project.path)
     require(project.state in rules.HEARD, rules.NOT_HEARD)
     words = clean_contribution(words, rules.LONGEST_IMPRESSION)
-    speaker, pack = speaker_of(by, project, entry), pack_of(project)
-    conduct_actions.enforce_posting_limit(by, project.place_id, project.path, now, pack, speaker=speaker)
+    author_id, ruleset = speaker_of(by, project, entry), pack_of(project)
+    conduct_actions.enforce_posting_limit(by, project.place_id, project.path, now, ruleset, speaker=author_id)
     row = Impression(
-        project_id=project.id, author_id=speaker, fault=fault, text=words, file_id=file_id, at=now
+        project_id=project.id, author_id=author_id, fault=fault, text=words, file_id=file_id, at=now
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.register_contribution("impression", row.id, speaker, project.place_id, now)
+    conduct_actions.register_contribution("impression", row.id, author_id, project.place_id, now)
     journal.write_audit_entry(
-        by, "project.say_impression", project.ref, now, on_behalf_of=other(by, speaker), impression=row.id
+        by, "project.say_impression", project.ref, now, on_behalf_of=other(by, author_id), impression=row.id
     )
     if fault:
-        due = places.due_after(now, pack.answer_days)
+        due = places.due_after(now, ruleset.answer_days)
         waiting.open_task(project, "answer_impression", "worker", now, due=due, ref_id=row.id)
     return row
 

@@ -30,16 +30,16 @@ def say_impression(code: str) -> Any:
     """Handle the submission of a resident's feedback on the finished work."""
     project, form = queries.project(code), ImpressionForm()
 
-    def do(at: datetime) -> None:
+    def record_feedback(at: datetime) -> None:
         """Record the resident's feedback on the finished work, with its photo."""
-        typed = form.resident.data
-        entry = proposals.entry_typed(typed, project.place_id) if typed else None
+        resident_input = form.resident.data
+        entry = proposals.entry_typed(resident_input, project.place_id) if resident_input else None
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         actions.say_impression(get_actor(), project, form.text.data, form.fault.data, photo, at, entry=entry)
 
     return handle_form(
         form,
-        do,
+        record_feedback,
         lambda refused: acceptance_page(code, form, format_refusal_lines(refused)),
         url_for("projects.acceptance", code=code, _anchor="impressions"),
         within=begin_create,
@@ -51,15 +51,17 @@ def say_impression(code: str) -> Any:
 def answer_impression(code: str, token: str) -> Any:
     """Show and handle the form for replying to feedback that reports a fault."""
     project, form = queries.project(code), AnswerForm()
-    said = acceptance_queries.impression(project.id, token)
-    hidden = conduct.load_moderation_status({"impression": [said.id]})["impression", said.id].hidden
+    impression = acceptance_queries.impression(project.id, token)
+    hidden = conduct.load_moderation_status({"impression": [impression.id]})[
+        "impression", impression.id
+    ].hidden
     return handle_project_form(
         project,
         "project.answer_impression",
         form,
-        lambda at: actions.answer_impression(get_actor(), project, said, form.text.data or "", at),
+        lambda at: actions.answer_impression(get_actor(), project, impression, form.text.data or "", at),
         title=_("答复居民说的毛病"),
-        lede="" if hidden else _("居民说：%(text)s", text=said.text),
+        lede="" if hidden else _("居民说：%(text)s", text=impression.text),
         label=_("答复"),
         back=url_for("projects.acceptance", code=code, _anchor="impressions"),
     )

@@ -45,7 +45,7 @@ class Line(NamedTuple):
     @property
     def ever_failed(self) -> bool:
         """Whether the item has ever failed an inspection."""
-        return any(t.turn.kind == "failed" for t in self.turns)
+        return any(event.turn.kind == "failed" for event in self.turns)
 
 
 class Round(NamedTuple):
@@ -66,12 +66,12 @@ class Round(NamedTuple):
 
 def rounds(project_id: int) -> list[Round]:
     """Return a project's acceptances with their checklists, newest first (three queries)."""
-    rows = [(r[0], r[1], r[2], r[3], r[4]) for r in db.session.execute(*_rounds(project_id))]
+    rows = [(row[0], row[1], row[2], row[3], row[4]) for row in db.session.execute(*_rounds(project_id))]
     lines: dict[int, list[Line]] = {row[0].id: [] for row in rows}
     items = db.session.scalars(*_items(project_id)).all()
-    turns = _turns([item.id for item in items]) if items else {}
+    histories = _turns([item.id for item in items]) if items else {}
     for item in items:
-        lines[item.acceptance_id].append(Line(item, turns.get(item.id, ())))
+        lines[item.acceptance_id].append(Line(item, histories.get(item.id, ())))
     return [Round(*row, lines[row[0].id]) for row in rows]
 
 
@@ -98,12 +98,12 @@ def _items(project_id: int) -> Select[CheckItem]:
     return query.where(Acceptance.project_id == project_id).order_by(CheckItem.number)
 
 
-def _turns(items: Sequence[int]) -> dict[int, list[Turn]]:
+def _turns(item_ids: Sequence[int]) -> dict[int, list[Turn]]:
     """Return the history entries of the given checklist items, by item id."""
-    made: dict[int, list[Turn]] = {}
-    for turn, name, photo in db.session.execute(*_turns_of(items)):
-        made.setdefault(turn.item_id, []).append(Turn(turn, name, photo))
-    return made
+    histories: dict[int, list[Turn]] = {}
+    for event, name, photo in db.session.execute(*_turns_of(item_ids)):
+        histories.setdefault(event.item_id, []).append(Turn(event, name, photo))
+    return histories
 
 
 @built_once
@@ -144,7 +144,7 @@ def newest_faults(items: Sequence[int]) -> dict[int, str]:
 
 def find_skip_reasons(items: Sequence[CheckItem]) -> dict[int, str]:
     """Return the reasons given for the items that do not apply, by item id."""
-    skipped = [one.id for one in items if one.state == "not_applicable"]
+    skipped = [check_item.id for check_item in items if check_item.state == "not_applicable"]
     query = select(CheckTurn.item_id, CheckTurn.reason_told).where(
         CheckTurn.item_id.in_(skipped), CheckTurn.text != ""
     )
@@ -166,10 +166,10 @@ class Heard(NamedTuple):
 
 def impressions(project_id: int, before: int, limit: int) -> list[Heard]:
     """Return a page of residents' feedback, newest first, with ids below `before` (0 for the first page)."""
-    asked = _impressions(project_id, before, limit, paged=bool(before))
-    rows = [(r[0], r[1], r[2], r[3]) for r in db.session.execute(*asked)]
-    standing = conduct.load_moderation_status({"impression": [row[0].id for row in rows]}) if rows else {}
-    return [Heard(*row, standing["impression", row[0].id]) for row in rows]
+    statement = _impressions(project_id, before, limit, paged=bool(before))
+    rows = [(row[0], row[1], row[2], row[3]) for row in db.session.execute(*statement)]
+    statuses = conduct.load_moderation_status({"impression": [row[0].id for row in rows]}) if rows else {}
+    return [Heard(*row, statuses["impression", row[0].id]) for row in rows]
 
 
 @built_once
@@ -197,8 +197,8 @@ def faults_said(project_id: int) -> tuple[int, int]:
         .outerjoin(ImpressionAnswer, ImpressionAnswer.impression_id == Impression.id)
         .where(Impression.project_id == project_id, Impression.fault)
     )
-    named, answered_ = db.session.execute(query).one()
-    return named, named - answered_
+    reported, answered_ = db.session.execute(query).one()
+    return reported, reported - answered_
 
 
 def impression(project_id: int, token: str) -> Impression:
@@ -221,8 +221,8 @@ def photo_of(impression_id: int) -> File | None:
 
 def photo_only_for() -> ColumnElement[int]:
     """Return a SQL expression that restricts a hidden feedback entry's photo to its author (hook implementation)."""
-    beside = (Impression.project_id == File.subject_id, Impression.file_id == File.id)
-    return conduct.author_if_hidden("impression", Impression.id, *beside)
+    conditions = (Impression.project_id == File.subject_id, Impression.file_id == File.id)
+    return conduct.author_if_hidden("impression", Impression.id, *conditions)
 
 
 def said(ids: Sequence[int]) -> dict[int, ContributionText]:
@@ -233,8 +233,12 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
         .where(Impression.id.in_(ids))
     )
     return {
-        one.id: ContributionText(
-            one.author_id, one.text, f"/projects/{at.code}/acceptance", at.place_id, at.path
+        feedback.id: ContributionText(
+            feedback.author_id,
+            feedback.text,
+            f"/projects/{subject.code}/acceptance",
+            subject.place_id,
+            subject.path,
         )
-        for one, at in db.session.execute(query)
+        for feedback, subject in db.session.execute(query)
     }

@@ -54,24 +54,24 @@ def acceptance(code: str) -> Any:
 
 def acceptance_page(code: str, form: ImpressionForm, extra: list[str] | None = None) -> str:
     """Render the acceptance page with the given feedback form and the error messages in `extra`."""
-    whole, by = page_queries.load_project_page(code), get_actor_or_none()
-    project = whole.project
+    project_page, by = page_queries.load_project_page(code), get_actor_or_none()
+    project = project_page.project
     rounds = acceptance_queries.rounds(project.id)
-    heard = acceptance_queries.impressions(project.id, paging.after_id(), paging.SIZE + 1)
-    page = paging.page(heard, key=lambda row: row.impression.id)
-    more = url_for("projects.acceptance", code=code, after=page.next_key) if page.next_key else ""
+    feedback = acceptance_queries.impressions(project.id, paging.after_id(), paging.SIZE + 1)
+    page = paging.page(feedback, key=lambda row: row.impression.id)
+    next_url = url_for("projects.acceptance", code=code, after=page.next_key) if page.next_key else ""
     return render_template(
         "execution/acceptance/acceptance.html",
-        whole=whole,
+        whole=project_page,
         project=project,
         rounds=rounds,
         impressions=page.rows,
-        next_url=more,
+        next_url=next_url,
         form=form,
         extra=extra,
         hearing=project.state in rules.HEARD,
         worker=by is not None and is_worker(by, project.path),
-        is_provider=parties.acts_for(by, project, whole.contractor),
+        is_provider=parties.acts_for(by, project, project_page.contractor),
         viewer=by.person_id if by else None,
         may=lambda name: may(by, name, project.place_id, project.path),
         states=rules.ITEM_STATES,
@@ -87,7 +87,7 @@ def request_acceptance(code: str) -> Any:
     project = queries.project(code)
     form: Any = RequestServiceAcceptance() if project.paperwork == "service" else RequestAcceptance()
 
-    def do(at: Any) -> None:
+    def submit_request(at: Any) -> None:
         """Request acceptance with the participants' feedback or the before and after photos."""
         if project.paperwork == "service":
             acceptance_actions.request_acceptance(
@@ -104,7 +104,7 @@ def request_acceptance(code: str) -> Any:
         project,
         "project.request_acceptance",
         form,
-        do,
+        submit_request,
         title=_("申请验收"),
         step="request_acceptance",
         lede=_("监督员会到现场逐项查看并会签，街道确认后公示。"),
@@ -128,34 +128,34 @@ def cosign(code: str) -> Any:
     project = queries.project(code)
     newest = _newest(project)
     items = queries.check_items(newest.id)
-    form = ticks([one for one in items if one.state == "waiting"], with_reason=project.by_kind)
-    chosen = ticked(form)
-    wrong = [number for number, kind in chosen.items() if kind == "failed"]
-    good = {number: kind for number, kind in chosen.items() if kind != "failed"}
-    overruled = [one.number for one in items if one.state in rules.TICKS and said_to_fail(one)]
-    if wrong and not (good or overruled) and form.validate():
-        return redirect(url_for("projects.fail_item", code=code, number=wrong[0]), 303)
-    left = len(good) < sum(one.state == "waiting" for one in items)
-    follow = url_for("projects.fail_item", code=code, number=wrong[0]) if wrong else ""
+    form = ticks([item for item in items if item.state == "waiting"], with_reason=project.by_kind)
+    results = ticked(form)
+    failed = [number for number, kind in results.items() if kind == "failed"]
+    passed = {number: kind for number, kind in results.items() if kind != "failed"}
+    overruled = [item.number for item in items if item.state in rules.TICKS and said_to_fail(item)]
+    if failed and not (passed or overruled) and form.validate():
+        return redirect(url_for("projects.fail_item", code=code, number=failed[0]), 303)
+    has_remaining = len(passed) < sum(item.state == "waiting" for item in items)
+    next_url = url_for("projects.fail_item", code=code, number=failed[0]) if failed else ""
 
-    def do(at: Any) -> None:
+    def record_results(at: Any) -> None:
         """Record the selected acceptance checklist items as passed or not applicable.
 
         Raises `Refused` if the user marked as failed an item that another supervisor has passed meanwhile.
         """
         if overruled and newest.cosigned_at is None:
             raise Refused(rules.TICKED_MEANWHILE, number=overruled[0])
-        checking.tick(get_actor(), project, good, at, form.data.get("reason") or "")
+        checking.tick(get_actor(), project, passed, at, form.data.get("reason") or "")
 
     return handle_project_form(
         project,
         "project.cosign",
         form,
-        do,
+        record_results,
         title=_("逐项验收"),
         states=("acceptance", "rectifying"),
         template="execution/acceptance/cosign.html",
-        back=follow or (url_for("projects.cosign", code=code) if left else ""),
+        back=next_url or (url_for("projects.cosign", code=code) if has_remaining else ""),
         acceptance=newest,
         items=items,
         open_to_fault=rules.TICKS if newest.cosigned_at is None else (),
@@ -197,10 +197,10 @@ def look_again(code: str, number: int) -> Any:
     """Show and handle the supervisor's form for reinspecting a rectified item."""
     project, form = queries.project(code), AgainForm()
     item = acceptance_queries.item(_newest(project).id, number)
-    turns = acceptance_queries.history(item.id)
-    record_version(f"{item.id} {len(turns)}")
+    history = acceptance_queries.history(item.id)
+    record_version(f"{item.id} {len(history)}")
 
-    def do(at: Any) -> None:
+    def record_reinspection(at: Any) -> None:
         """Pass or fail the checklist item, unless its history changed after the page was loaded."""
         require_unchanged(f"{item.id} {len(acceptance_queries.history(item.id))}")
         fault = _fault(project, form, at)
@@ -213,14 +213,14 @@ def look_again(code: str, number: int) -> Any:
         project,
         "project.cosign",
         form,
-        do,
+        record_reinspection,
         title=_("复验：%(item)s", item=_(item.text)),
         states=("acceptance", "rectifying"),
         template="execution/acceptance/item.html",
         label=_("提交结论"),
         files=True,
         item=item,
-        turns=turns,
+        turns=history,
         words=rules.TURNS,
     )
 
@@ -234,7 +234,7 @@ def mend_item(code: str, number: int) -> Any:
     item = acceptance_queries.item(_newest(project).id, number)
     form = asking_for_photo(MendForm(), item)
 
-    def do(at: Any) -> None:
+    def report_rectified(at: Any) -> None:
         """Record the contractor's rectification of the checklist item, with its photo."""
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
         checking.mend(get_actor(), project, number, form.text.data or "", photo, at)
@@ -243,7 +243,7 @@ def mend_item(code: str, number: int) -> Any:
         project,
         "project.mend_item",
         form,
-        do,
+        report_rectified,
         title=_("整改：%(item)s", item=_(item.text)),
         states=("acceptance", "rectifying"),
         template="execution/acceptance/item.html",
@@ -272,7 +272,7 @@ def accept(code: str) -> Any:
     if claim:
         record_version(claim.id)
 
-    def do(at: Any) -> None:
+    def confirm_acceptance(at: Any) -> None:
         """Confirm the acceptance, and with it the receipts that the page showed."""
         if is_service:
             hand_over = HandOver("", "", today, today, form.reason.data or "")
@@ -290,7 +290,7 @@ def accept(code: str) -> Any:
         project,
         "project.accept",
         form,
-        do,
+        confirm_acceptance,
         title=_("确认验收"),
         states=("acceptance",),
         template="execution/acceptance/accept.html",
@@ -306,7 +306,7 @@ def reject(code: str) -> Any:
     """Show and handle the officer's form for failing an item and ordering rectification."""
     project, form = queries.project(code), RejectForm()
     items = queries.check_items(_newest(project).id)
-    form.number.choices = [SelectChoice(one.number, _(one.text)) for one in items]
+    form.number.choices = [SelectChoice(item.number, _(item.text)) for item in items]
     form.number.choices.append(SelectChoice(0, _("清单以外的问题")))
     return handle_project_form(
         project,

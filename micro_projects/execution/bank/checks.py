@@ -33,8 +33,8 @@ def statements() -> Iterator[Finding]:
         .outerjoin(BankLine, BankLine.statement_id == BankStatement.id)
         .group_by(BankStatement.id)
     )
-    for statement, whole, summed, difference in db.session.execute(query):
-        if not whole or _fen(summed) != _fen(difference):
+    for statement, is_complete, summed, difference in db.session.execute(query):
+        if not is_complete or _fen(summed) != _fen(difference):
             yield Finding(CHECK, f"bank statement {statement}: its lines do not lead to its closing balance")
 
 
@@ -52,8 +52,8 @@ def matches() -> Iterator[Finding]:
     """Yield a finding for each bank line whose amount differs from the signed sum of its matched postings,
     including returned ones.
     """
-    debit, back = aliased(LedgerAccount), aliased(BankMatch)
-    returns = select(back.at).where(back.sent_back, back.undone_at.is_(None))
+    debit, return_match = aliased(LedgerAccount), aliased(BankMatch)
+    returns = select(return_match.at).where(return_match.sent_back, return_match.undone_at.is_(None))
     signed = case((debit.kind.in_(OUTSIDE), -Posting.amount), else_=at_bank())
     query = (
         select(BankLine.id, BankLine.amount, func.sum(signed))
@@ -70,11 +70,11 @@ def matches() -> Iterator[Finding]:
 
 def orders() -> Iterator[Finding]:
     """Yield a finding for each payment order whose total differs from the sum of its payments."""
-    counts = or_(OrderedPayment.dropped_at.is_(None), OrderedPayment.unpaid != "")
+    is_counted = or_(OrderedPayment.dropped_at.is_(None), OrderedPayment.unpaid != "")
     query = (
         select(PaymentOrder.id, PaymentOrder.total, func.coalesce(func.sum(OrderedPayment.amount), 0))
         .outerjoin(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
-        .where(or_(PaymentOrder.state == "called_off", counts))
+        .where(or_(PaymentOrder.state == "called_off", is_counted))
         .group_by(PaymentOrder.id, PaymentOrder.total)
     )
     for order, total, summed in db.session.execute(query):

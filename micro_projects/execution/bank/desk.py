@@ -28,44 +28,60 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     if "finance" in actor.roles:
         items += [
-            DeskItem(CHECK, *one.page, None, {"firm": one.payee}, (ANOTHER,) if waits else (), waits=waits)
-            for one, waits in desk_queries.checks(actor)
+            DeskItem(
+                CHECK, *account.page, None, {"firm": account.payee}, (ANOTHER,) if waits else (), waits=waits
+            )
+            for account, waits in desk_queries.checks(actor)
         ]
-        for p in desk_queries.to_order(actor):
-            what, endpoint = (ORDER, "bank.new_order") if p.is_payable else (OPEN, "bank.paying_account")
+        for payable in desk_queries.to_order(actor):
+            title, endpoint = (
+                (ORDER, "bank.new_order") if payable.is_payable else (OPEN, "bank.paying_account")
+            )
             items.append(
-                DeskItem(what, endpoint, {"place": p.code}, p.due_at, {"place": p.place, "count": p.size})
+                DeskItem(
+                    title,
+                    endpoint,
+                    {"place": payable.code},
+                    payable.due_at,
+                    {"place": payable.place, "count": payable.size},
+                )
             )
         items += [
-            DeskItem(DECIDE, "bank.undecided", {"place": w.code}, None, {"place": w.place, "count": w.size})
-            for w in desk_queries.to_decide(actor)
+            DeskItem(
+                DECIDE,
+                "bank.undecided",
+                {"place": backlog.code},
+                None,
+                {"place": backlog.place, "count": backlog.size},
+            )
+            for backlog in desk_queries.to_decide(actor)
         ]
     if actor.roles & {"finance", "officer", "district"}:
-        items += [_make_review_task(actor, one) for one in review_queries.count_pending(actor)]
+        items += [_make_review_task(actor, pending) for pending in review_queries.count_pending(actor)]
     if actor.roles & {"officer", "worker"}:
         items += [
             DeskItem(
                 BACK,
                 "bank.refund_account",
-                {"code": one.project, "number": one.pledge},
+                {"code": refund.project, "number": refund.pledge},
                 None,
-                {"name": one.name, "project": one.title},
+                {"name": refund.name, "project": refund.title},
             )
-            for one in desk_queries.to_enter(actor)
+            for refund in desk_queries.to_enter(actor)
         ]
     if "contractor" in actor.roles and desk_queries.lacks_account(actor):
         items.append(DeskItem(ENTER, "bank.firm_account", {}))
     return items
 
 
-def _make_review_task(actor: Actor, one: review_queries.ToReview) -> DeskItem:
+def _make_review_task(actor: Actor, pending: review_queries.ToReview) -> DeskItem:
     """Build the task to review bank line explanations.
 
     For their author or an administrator it is informational only.
     """
-    waits = not one.by_others or "admin" in actor.roles
-    facts = {"place": one.place, "count": one.size if waits else one.by_others}
+    waits = not pending.by_others or "admin" in actor.roles
+    facts = {"place": pending.place, "count": pending.size if waits else pending.by_others}
     blocked = (SECOND_PERSON,) if waits else ()
     return DeskItem(
-        REVIEW, "bank.review_explanations", {"place": one.code}, None, facts, blocked, waits=waits
+        REVIEW, "bank.review_explanations", {"place": pending.code}, None, facts, blocked, waits=waits
     )

@@ -62,7 +62,7 @@ class ToCheck(NamedTuple):
 
 def to_check(by: Actor) -> Sequence[ToCheck]:
     """Return the payee accounts awaiting verification in the actor's finance areas, oldest first."""
-    return [one for one, _ in checks(by)]
+    return [account for account, _ in checks(by)]
 
 
 def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
@@ -72,32 +72,34 @@ def checks(by: Actor) -> Sequence[tuple[ToCheck, bool]]:
     The flag is set if the actor entered the account, has a conflict of interest or is an administrator.
     """
     rows = db.session.execute(*_to_check(by))
-    return [(ToCheck(*row), bool(own) or "admin" in by.roles) for *row, own in rows]
+    return [(ToCheck(*row), bool(is_own) or "admin" in by.roles) for *row, is_own in rows]
 
 
 @built_once
 def _to_check(actor: Actor) -> Executable:
     """Build the query for contractor and refund accounts awaiting verification in the actor's finance areas."""
-    works = select(working(in_places(actor)).c.contractor_id)
-    account, own = (PayeeAccount.tail, PayeeAccount.entered_at), PayeeAccount.person_id == actor.id
-    firms = (
+    contractor_ids = select(working(in_places(actor)).c.contractor_id)
+    account, is_own = (PayeeAccount.tail, PayeeAccount.entered_at), PayeeAccount.person_id == actor.id
+    contractor_accounts = (
         select(
             Contractor.name,
             Contractor.credit_code,
             cast(null(), Integer),
             *account,
-            own | found_tied(actor.id),
+            is_own | found_tied(actor.id),
         )
         .join(Contractor, Contractor.id == PayeeAccount.contractor_id)
-        .where(PayeeAccount.state == inline_literal("entered"), PayeeAccount.contractor_id.in_(works))
+        .where(
+            PayeeAccount.state == inline_literal("entered"), PayeeAccount.contractor_id.in_(contractor_ids)
+        )
     )
-    others = (
-        select(Pledge.name, SubjectRow.code, Pledge.number, *account, own)
+    refund_accounts = (
+        select(Pledge.name, SubjectRow.code, Pledge.number, *account, is_own)
         .join(Pledge, Pledge.id == PayeeAccount.pledge_id)
         .join(SubjectRow, SubjectRow.id == Pledge.project_id)
         .where(PayeeAccount.state == inline_literal("entered"), in_places(actor))
     )
-    return union_all(firms, others).order_by("entered_at").limit(MOST)
+    return union_all(contractor_accounts, refund_accounts).order_by("entered_at").limit(MOST)
 
 
 class Waiting(NamedTuple):
@@ -139,7 +141,7 @@ def _to_order(actor: Actor) -> Executable:
 
     Rows are (area name, area code, count, earliest due date, whether it has a paying account).
     """
-    where = (SubjectRow.path, SubjectRow.place_id)
+    place_columns = (SubjectRow.path, SubjectRow.place_id)
     limit = select(func.max(Wait.due_at)).where(
         Wait.project_id == PaymentRequest.project_id,
         Wait.what == "release_payment",
@@ -147,23 +149,32 @@ def _to_order(actor: Actor) -> Executable:
     )
     until = func.coalesce(limit.correlate(PaymentRequest).scalar_subquery(), PaymentRequest.due_at)
     due = case((~freezes.was_in_force(until, SubjectRow.id, SubjectRow.cycle_id), until)).label("due_at")
-    free = ~freezes.in_force(SubjectRow.id, SubjectRow.cycle_id)
-    theirs = PaymentRequest.project_id.in_(subjects_below("project", actor.paths("finance")))
-    left = union_all(
-        left_to_order(theirs).with_only_columns(*where, due).where(free).order_by(None),
-        refunds_to_order().with_only_columns(*where, null()).where(free).order_by(None),
+    not_frozen = ~freezes.in_force(SubjectRow.id, SubjectRow.cycle_id)
+    in_area = PaymentRequest.project_id.in_(subjects_below("project", actor.paths("finance")))
+    unordered = union_all(
+        left_to_order(in_area).with_only_columns(*place_columns, due).where(not_frozen).order_by(None),
+        refunds_to_order().with_only_columns(*place_columns, null()).where(not_frozen).order_by(None),
     ).subquery()
     office, other = aliased(Place), aliased(PayingAccount)
-    apart = exists().where(other.closed_at.is_(None), starts_with(other.path, office.path)).correlate(office)
+    has_separate_account = (
+        exists().where(other.closed_at.is_(None), starts_with(other.path, office.path)).correlate(office)
+    )
     name, code = func.coalesce(Place.name, office.name), func.coalesce(Place.code, office.code)
     return (
-        select(name, code, func.count(), func.min(left.c.due_at), func.max(PayingAccount.id).is_not(None))
-        .select_from(left)
-        .join(office, starts_with(left.c.path, office.path) & office.path.in_(actor.paths("finance")))
-        .outerjoin(
-            PayingAccount, starts_with(left.c.path, PayingAccount.path) & PayingAccount.closed_at.is_(None)
+        select(
+            name, code, func.count(), func.min(unordered.c.due_at), func.max(PayingAccount.id).is_not(None)
         )
-        .outerjoin(Place, Place.id == func.coalesce(PayingAccount.place_id, case((apart, left.c.place_id))))
+        .select_from(unordered)
+        .join(office, starts_with(unordered.c.path, office.path) & office.path.in_(actor.paths("finance")))
+        .outerjoin(
+            PayingAccount,
+            starts_with(unordered.c.path, PayingAccount.path) & PayingAccount.closed_at.is_(None),
+        )
+        .outerjoin(
+            Place,
+            Place.id
+            == func.coalesce(PayingAccount.place_id, case((has_separate_account, unordered.c.place_id))),
+        )
         .where(PayingAccount.id.is_(None) | _kept(actor))
         .group_by(name, code)
     )
@@ -177,13 +188,15 @@ def to_decide(by: Actor) -> Sequence[Waiting]:
 @built_once
 def _to_decide(actor: Actor) -> Executable:
     """Build the query that counts unmatched bank lines per area, excluding those awaiting review."""
-    kept = select(PayingAccount.id).where(_kept(actor)).correlate(None)  # avoids scanning all accounts' lines
+    account_ids = (
+        select(PayingAccount.id).where(_kept(actor)).correlate(None)
+    )  # avoids scanning all accounts' lines
     return (
         select(Place.name, Place.code, func.count())
         .select_from(BankLine)
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .join(Place, Place.id == PayingAccount.place_id)
-        .where(BankLine.account_id.in_(kept), unmatched(), ~is_pending())
+        .where(BankLine.account_id.in_(account_ids), unmatched(), ~is_pending())
         .group_by(Place.name, Place.code)
     )
 
@@ -212,11 +225,13 @@ def accounts(place_id: int) -> Sequence[Work]:
     """Return an area's paying bank accounts, newest first, each with its counts of unreconciled lines and payments
     in transit, and the last day its statements cover.
     """
-    every = [Work(*row) for row in db.session.execute(*_accounts(place_id))]
-    last = last_entered(one.account for one in every)
-    reached = sorted((one.until, last[one.account.id].id) for one in every if one.until)
+    workloads = [Work(*row) for row in db.session.execute(*_accounts(place_id))]
+    last = last_entered(workload.account for workload in workloads)
+    reached = sorted(
+        (workload.until, last[workload.account.id].id) for workload in workloads if workload.until
+    )
     until = {account: day for day, account in reached}
-    return [one._replace(until=until.get(last[one.account.id].id)) for one in every]
+    return [workload._replace(until=until.get(last[workload.account.id].id)) for workload in workloads]
 
 
 @built_once
@@ -225,7 +240,7 @@ def _accounts(place_id: int) -> Executable:
     statement day.
     """
     lines = select(func.count()).where(BankLine.account_id == PayingAccount.id, unmatched())
-    shown = exists().where(
+    is_matched = exists().where(
         BankMatch.posting_id == Posting.id,
         BankMatch.undone_at.is_(None),
         Posting.voucher_id == OrderedPayment.payment_id,
@@ -240,13 +255,13 @@ def _accounts(place_id: int) -> Executable:
             PaymentOrder.state == "sent",
             OrderedPayment.payment_id.is_not(None),
             OrderedPayment.dropped_at.is_(None),
-            ~shown,
+            ~is_matched,
         )
     )
     until = select(func.max(BankStatement.until)).where(BankStatement.account_id == PayingAccount.id)
-    said = (one.correlate(PayingAccount).scalar_subquery() for one in (lines, ordered, until))
+    subqueries = (query.correlate(PayingAccount).scalar_subquery() for query in (lines, ordered, until))
     return (
-        select(PayingAccount, *said)
+        select(PayingAccount, *subqueries)
         .where(PayingAccount.place_id == place_id)
         .order_by(PayingAccount.id.desc())
     )

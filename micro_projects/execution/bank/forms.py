@@ -132,7 +132,7 @@ class ExplainTogether(Form):
     ground = RadioField(
         _l("它们是什么"),
         [require_choice()],
-        choices=[SelectChoice(one, _l(words)) for one, words in GROUNDS.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in GROUNDS.items()],
     )
     reason = TextAreaField(
         _l("依据是什么"),

@@ -22,41 +22,41 @@ from micro_projects.web.access import may
 
 def payment_part(project: Project, payment: PaymentRequest, actor: Actor | None) -> Markup:
     """Render the bank-status section of a payment's page; empty until the payment is released."""
-    way = order_payments.way(payment.id) if payment.released_at else None
-    if way is None:
+    status = order_payments.way(payment.id) if payment.released_at else None
+    if status is None:
         return Markup("")
-    back = {payment.id: payment_code(project.code, payment.number)}
-    waits = way.came_back_on is not None and not way.is_reversed
+    codes = {payment.id: payment_code(project.code, payment.number)}
+    awaits_reversal = status.came_back_on is not None and not status.is_reversed
     # A statement line does not show who returned the money; only the reversal records that.
-    reversal = payment_queries.reversal(payment.id) if way.came_back_on and way.is_reversed else None
+    reversal = payment_queries.reversal(payment.id) if status.came_back_on and status.is_reversed else None
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "execution/bank/_payment.html",
             project=project,
             payment=payment,
-            way=way,
+            way=status,
             cause=reversal.cause if reversal else None,
-            ordered_anew=waits and bool(attempt_queries.not_to_reverse(project.path, back)),
-            may_confirm=actor is not None and actor.person_id == way.firm_person,
+            ordered_anew=awaits_reversal and bool(attempt_queries.not_to_reverse(project.path, codes)),
+            may_confirm=actor is not None and actor.person_id == status.firm_person,
         )
     )
 
 
 def refund_parts(project: SubjectRow, actor: Actor | None) -> dict[int, Markup]:
     """Render the bank status of a project's refunds, keyed by pledge number."""
-    ways = order_payments.refund_ways(project.id)
+    statuses = order_payments.refund_ways(project.id)
     return {
         number: Markup(  # nosec B704 - a template of ours, escaped there
             render_template(
                 "execution/bank/_refunds.html",
                 project=project,
                 number=number,
-                ways=[way for way in ways if way.pledge == number],
+                ways=[status for status in statuses if status.pledge == number],
                 may_enter=may(actor, "bank.enter_refund_account", project.place_id, project.path),
                 may_check=may(actor, "bank.check_account", project.place_id, project.path),
             )
         )
-        for number in {way.pledge for way in ways}
+        for number in {status.pledge for status in statuses}
     }
 
 

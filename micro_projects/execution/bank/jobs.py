@@ -29,14 +29,14 @@ def months(now: datetime) -> Iterator[Due]:
     compared = difference_queries.compared_cycles()
     if not compared:
         return
-    done, until = difference_queries.disclosed_months(), month_of(now - RECONCILED_AFTER)[0]
-    moved = {cycle_id: (first, last) for cycle_id, first, last in ledger.months(now)}
+    published_keys, until = difference_queries.disclosed_months(), month_of(now - RECONCILED_AFTER)[0]
+    posting_ranges = {cycle_id: (first, last) for cycle_id, first, last in ledger.months(now)}
     for cycle_id, opened, matched in compared:
-        if cycle_id not in moved:
+        if cycle_id not in posting_ranges:
             continue
-        first, last = moved[cycle_id]
-        every = _months(cycle_id, max(first, opened), max(last, matched or last), until)
-        yield from (due for due in every if due.key not in done)
+        first, last = posting_ranges[cycle_id]
+        month_jobs = _months(cycle_id, max(first, opened), max(last, matched or last), until)
+        yield from (due for due in month_jobs if due.key not in published_keys)
 
 
 @lru_cache(maxsize=CYCLES)

@@ -50,8 +50,8 @@ SHOWN = exists().where(BankMatch.posting_id == Posting.id, BankMatch.undone_at.i
 
 def live_accounts(*, contractor: int | None = None, pledge: int | None = None) -> dict[str, PayeeAccount]:
     """Return the confirmed and pending accounts of a contractor or pledge, keyed by state."""
-    whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
-    query = select(PayeeAccount).where(whose, PayeeAccount.state.in_(LIVE))
+    owner_filter = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
+    query = select(PayeeAccount).where(owner_filter, PayeeAccount.state.in_(LIVE))
     return {account.state: account for account in db.session.scalars(query)}
 
 
@@ -90,10 +90,10 @@ def served(credit_code: str, by: Actor) -> Served:
 
     Raises `Refused` (404) if there is none.
     """
-    works = working(in_places(by))
+    engagements = working(in_places(by))
     query = (
-        select(Contractor, works.c.place_id, works.c.path)
-        .join(works, works.c.contractor_id == Contractor.id)
+        select(Contractor, engagements.c.place_id, engagements.c.path)
+        .join(engagements, engagements.c.contractor_id == Contractor.id)
         .where(Contractor.credit_code == credit_code)
         .limit(1)
     )
@@ -140,14 +140,14 @@ def account_over(path: str) -> tuple[PayingAccount, str, str] | None:
 
 def overlapping(place: Place) -> str | None:
     """Return the name of an ancestor or descendant area of `place` that has an open paying bank account, or None."""
-    near = or_(
+    overlaps = or_(
         PayingAccount.path.in_(people.list_ancestor_paths(place.path)),
         PayingAccount.path.startswith(place.path, autoescape=True),
     )
     query = (
         select(Place.name)
         .join(PayingAccount, PayingAccount.place_id == Place.id)
-        .where(near, PayingAccount.closed_at.is_(None), PayingAccount.place_id != place.id)
+        .where(overlaps, PayingAccount.closed_at.is_(None), PayingAccount.place_id != place.id)
     )
     return db.session.scalar(query.limit(1))
 
@@ -198,14 +198,14 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
 
     Its rows fill `ToOrder`: the payment with its project, payee, amount, due date and bank account.
     """
-    account, waiting, back = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
+    account, pending_account, reversal = aliased(PayeeAccount), aliased(PayeeAccount), aliased(Posting)
     debit, released = aliased(LedgerAccount), PaymentRequest.state == "released"
     ordered = (OrderedPayment.payment_id == PaymentRequest.id) & OrderedPayment.dropped_at.is_(None)
     # filter before joining the ledger
-    left = select(PaymentRequest.id).where(*only, ~exists().where(ordered))
-    reversed_ = exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id)
+    unordered_ids = select(PaymentRequest.id).where(*only, ~exists().where(ordered))
+    reversed_ = exists().where(reversal.act == "reverse", reversal.voucher_id == PaymentRequest.id)
     changes = exists().where(
-        waiting.contractor_id == Contractor.id, waiting.state == inline_literal("entered")
+        pending_account.contractor_id == Contractor.id, pending_account.state == inline_literal("entered")
     )
     return (
         select(
@@ -229,7 +229,7 @@ def left_to_order(*only: ColumnElement[bool]) -> Select[*tuple[Any, ...]]:
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
         .outerjoin(account, (account.contractor_id == Contractor.id) & usable(account, Contractor.name))
-        .where(PaymentRequest.id.in_(left.correlate(None)), released, ~reversed_, ~SHOWN)
+        .where(PaymentRequest.id.in_(unordered_ids.correlate(None)), released, ~reversed_, ~SHOWN)
         .order_by(PaymentRequest.due_at, PaymentRequest.id)
     )
 
@@ -239,10 +239,12 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
 
     Its rows fill `ToOrder`: the refund with its project, payee, amount and bank account.
     """
-    account, waiting, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
+    account, pending_account, debit = aliased(PayeeAccount), aliased(PayeeAccount), aliased(LedgerAccount)
     ordered = exists().where(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
-    changes = exists().where(waiting.pledge_id == Pledge.id, waiting.state == inline_literal("entered"))
-    went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", ~ordered).correlate(None)
+    changes = exists().where(
+        pending_account.pledge_id == Pledge.id, pending_account.state == inline_literal("entered")
+    )
+    refund_ids = select(PledgeMove.id).where(PledgeMove.act != "contribute", ~ordered).correlate(None)
     return (
         select(
             PledgeMove.id,
@@ -265,7 +267,7 @@ def refunds_to_order() -> Select[*tuple[Any, ...]]:
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .outerjoin(account, (account.pledge_id == Pledge.id) & usable(account, Pledge.name))
-        .where(PledgeMove.id.in_(went_back), ~SHOWN, is_not_reversed())  # filter before joining the ledger
+        .where(PledgeMove.id.in_(refund_ids), ~SHOWN, is_not_reversed())  # filter before joining the ledger
         .order_by(PledgeMove.id)
     )
 
@@ -284,8 +286,11 @@ def to_order(path: str) -> Sequence[ToOrder]:
     """Return the payments (earliest due first) and then the refunds in and below an area that are not yet in a bank
     payment order.
     """
-    firms, others = db.session.execute(*_to_pay(path)), db.session.execute(*_to_refund(path))
-    return [*(ToOrder(*row) for row in firms), *(ToOrder(*row)._replace(is_refund=True) for row in others)]
+    payments, refunds = db.session.execute(*_to_pay(path)), db.session.execute(*_to_refund(path))
+    return [
+        *(ToOrder(*row) for row in payments),
+        *(ToOrder(*row)._replace(is_refund=True) for row in refunds),
+    ]
 
 
 @built_once
@@ -369,8 +374,8 @@ def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for the contractor payments in a bank payment order, each with its project, payee account and
     key, and whether it is reversed, paid or frozen.
     """
-    back = exists().where(Posting.act == "reverse", Posting.voucher_id == OrderedPayment.payment_id)
-    shown = exists().where(
+    is_reversed = exists().where(Posting.act == "reverse", Posting.voucher_id == OrderedPayment.payment_id)
+    is_matched = exists().where(
         Posting.act.in_(PAID_OUT),
         Posting.voucher_id == OrderedPayment.payment_id,
         BankMatch.posting_id == Posting.id,
@@ -385,8 +390,8 @@ def _payments_in(order_id: int) -> Select[*tuple[Any, ...]]:
             Contractor.name,
             PayeeAccount,
             PersonKey.wrapped,
-            back,
-            shown,
+            is_reversed,
+            is_matched,
             freezes.in_force(SubjectRow.id, SubjectRow.cycle_id),
         )
         .join(PaymentRequest, PaymentRequest.id == OrderedPayment.payment_id)

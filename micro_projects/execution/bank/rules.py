@@ -108,8 +108,8 @@ def is_like(who: str, words: str, name: str, text: str) -> bool:
     """Return whether a bank line's counterparty `name` equals `who` (empty matches anyone) and its memo `text`
     contains `words`.
     """
-    named = not plain_name(who) or plain_name(who) == plain_name(name)
-    return named and plain_name(words) in plain_name(text)
+    name_matches = not plain_name(who) or plain_name(who) == plain_name(name)
+    return name_matches and plain_name(words) in plain_name(text)
 
 
 def find_months_above(limit: Money, explained: Iterable[tuple[date, Money]]) -> set[date]:
@@ -229,14 +229,14 @@ def pairs(
 
     `never` holds (line id, posting id) pairs that a person has ruled out.
     """
-    of_sum: dict[Money, list[Movement]] = {}
+    by_amount: dict[Money, list[Movement]] = {}
     for movement in movements:
-        of_sum.setdefault(movement.amount, []).append(movement)
+        by_amount.setdefault(movement.amount, []).append(movement)
     fitting = [
-        (line, m)
+        (line, candidate)
         for line in lines
-        for m in of_sum.get(line.amount, ())
-        if fits(line, m) and not any((line.id, posting) in never for posting in m.postings)
+        for candidate in by_amount.get(line.amount, ())
+        if fits(line, candidate) and not any((line.id, posting) in never for posting in candidate.postings)
     ]
     per_line = _counted(line.id for line, _ in fitting)
     per_posting = _counted(posting for _, movement in fitting for posting in movement.postings)
@@ -257,8 +257,10 @@ def _counted(keys: Iterable[int]) -> dict[int, int]:
 
 def candidates(line: Shown, movements: Sequence[Movement]) -> list[Movement]:
     """Return the ledger movements with the line's amount for manual matching, likeliest first."""
-    same = [movement for movement in movements if movement.amount == line.amount]
-    return sorted(same, key=lambda m: (not fits(line, m), abs((m.on - line.on).days)))
+    same_amount = [movement for movement in movements if movement.amount == line.amount]
+    return sorted(
+        same_amount, key=lambda candidate: (not fits(line, candidate), abs((candidate.on - line.on).days))
+    )
 
 
 def without_undone(movements: Sequence[Movement]) -> list[Movement]:
@@ -267,7 +269,9 @@ def without_undone(movements: Sequence[Movement]) -> list[Movement]:
     for movement in movements:
         if movement.payment_id is not None:
             sums[movement.payment_id] = sums.get(movement.payment_id, 0) + movement.amount.fen
-    return [m for m in movements if m.payment_id is None or sums[m.payment_id]]
+    return [
+        candidate for candidate in movements if candidate.payment_id is None or sums[candidate.payment_id]
+    ]
 
 
 def went_out(amounts: Iterable[Money]) -> Money:

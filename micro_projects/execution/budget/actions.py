@@ -44,10 +44,10 @@ def keep_shown(by: Actor, project: Project, request: PaymentRequest, now: dateti
 
     The person releasing it saw these codes, so later changes to the grant's codes must not affect it.
     """
-    shown = queries.of_payment(project, request)
-    if shown is not None and shown.source != "own":
+    effective = queries.of_payment(project, request)
+    if effective is not None and effective.source != "own":
         assert project.cycle_id is not None
-        _keep(by, project.cycle_id, shown.codes, now, payment_id=request.id)
+        _keep(by, project.cycle_id, effective.codes, now, payment_id=request.id)
 
 
 def _keep(

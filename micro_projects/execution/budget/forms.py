@@ -31,5 +31,5 @@ class Classify(Form):
     def codes(self) -> Codes:
         """Return the entered budget codes, normalised. Raises `Refused` (422) if one is malformed."""
         return rules.typed(
-            *(one.data or "" for one in (self.item, self.functional, self.economic, self.department))
+            *(field.data or "" for field in (self.item, self.functional, self.economic, self.department))
         )

@@ -43,8 +43,8 @@ def codes(row: BudgetCode) -> Codes:
 
 def of_grant(cycle_id: int, top_up_id: int | None = None) -> Codes | None:
     """Return the current budget codes of a cycle's grant or of the given top-up, or None."""
-    which = OF_YEAR if top_up_id is None else BudgetCode.top_up_id == top_up_id
-    query = select(BudgetCode).where(BudgetCode.cycle_id == cycle_id, which)
+    condition = OF_YEAR if top_up_id is None else BudgetCode.top_up_id == top_up_id
+    query = select(BudgetCode).where(BudgetCode.cycle_id == cycle_id, condition)
     row = db.session.scalar(query.order_by(BudgetCode.id.desc()).limit(1))
     return codes(row) if row else None
 
@@ -54,11 +54,11 @@ def suggested(cycle: Cycle) -> Codes | None:
 
     Prefers the latest codes in this cycle, then in this community, then in a neighbouring community.
     """
-    around = "".join(cycle.path.rstrip("/").rpartition("/")[:2])
+    parent_path = "".join(cycle.path.rstrip("/").rpartition("/")[:2])
     query = (
         select(BudgetCode)
         .join(SubjectRow, SubjectRow.id == BudgetCode.cycle_id)
-        .where(BudgetCode.payment_id.is_(None), SubjectRow.path.startswith(around, autoescape=True))
+        .where(BudgetCode.payment_id.is_(None), SubjectRow.path.startswith(parent_path, autoescape=True))
         .order_by(case((BudgetCode.cycle_id == cycle.id, 0), (SubjectRow.path == cycle.path, 1), else_=2))
         .order_by(BudgetCode.id.desc())
     )
@@ -98,7 +98,7 @@ def _select_of_payment(
     """
     other, paid = get_alias(Project, "other"), get_alias(PaymentRequest, "paid")
     rank = case((BudgetCode.payment_id == request_id, 0), (BudgetCode.payment_id.is_not(None), 1), else_=2)
-    alike = false() if released else other.kind == kind
+    same_kind = false() if released else other.kind == kind
     query = (
         select(BudgetCode, rank)
         .outerjoin(paid, paid.id == BudgetCode.payment_id)
@@ -106,7 +106,7 @@ def _select_of_payment(
         .where(
             BudgetCode.cycle_id.in_(select_year_ids(cycle_id)),
             BudgetCode.top_up_id.is_(None),
-            or_(BudgetCode.payment_id.is_(None), paid.id == request_id, alike),
+            or_(BudgetCode.payment_id.is_(None), paid.id == request_id, same_kind),
         )
         .order_by(rank, BudgetCode.id.desc())
     )
@@ -129,12 +129,12 @@ def of_payments(payments: Collection[int], cycles: Collection[int]) -> dict[int 
         )
         .group_by(BudgetCode.cycle_id, BudgetCode.payment_id)
     )
-    found: dict[int | None, dict[int, Codes]] = {}
+    codes_by_payment: dict[int | None, dict[int, Codes]] = {}
     query = select(BudgetCode, Cycle.id).join(Cycle, Cycle.id.in_(select_year_ids(BudgetCode.cycle_id)))
     for row, batch_id in db.session.execute(query.where(BudgetCode.id.in_(newest)).order_by(BudgetCode.id)):
         if row.payment_id is None or batch_id == row.cycle_id:  # the grant's codes apply to every batch
-            found.setdefault(row.payment_id, {})[batch_id] = codes(row)
-    return found
+            codes_by_payment.setdefault(row.payment_id, {})[batch_id] = codes(row)
+    return codes_by_payment
 
 
 def _has_batch(cycle_id: SQLColumnExpression[int], condition: ColumnElement[bool]) -> ColumnElement[bool]:
@@ -159,7 +159,7 @@ def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
     Covers open cycles and those in `cycles`. Runs three queries.
     """
     running = _has_batch(Cycle.id, or_(_BATCH.state == "open", _BATCH.id.in_(cycles)))
-    here = (SubjectRow.path.startswith(path, autoescape=True), running)
+    conditions = (SubjectRow.path.startswith(path, autoescape=True), running)
     imported = select(func.coalesce(func.sum(Posting.amount), 0)).where(
         Posting.credit_id == LedgerAccount.id, Posting.act == "opening"
     )
@@ -170,31 +170,34 @@ def grants(path: str, cycles: Collection[int]) -> Sequence[Grant]:
         select(Cycle.id, SubjectRow.code, balance_of_grants)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(LedgerAccount, and_(LedgerAccount.owner_id == Cycle.id, LedgerAccount.kind == "grant"))
-        .where(*here)
+        .where(*conditions)
         .order_by(SubjectRow.code)
     )
-    more = (
+    top_up_query = (
         select(TopUp)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
-        .where(*here, STANDS)
+        .where(*conditions, STANDS)
         .order_by(TopUp.id)
     )
-    further: dict[int, list[TopUp]] = {}
-    for one in db.session.scalars(more):
-        further.setdefault(one.cycle_id, []).append(one)
+    top_ups_by_cycle: dict[int, list[TopUp]] = {}
+    for top_up in db.session.scalars(top_up_query):
+        top_ups_by_cycle.setdefault(top_up.cycle_id, []).append(top_up)
     newest = select(func.max(BudgetCode.id)).where(BudgetCode.payment_id.is_(None))
     coded = select(BudgetCode).where(
         BudgetCode.id.in_(newest.group_by(BudgetCode.cycle_id, BudgetCode.top_up_id))
     )
-    known = {(row.cycle_id, row.top_up_id): codes(row) for row in db.session.scalars(coded)}
-    found = []
+    codes_by_grant = {(row.cycle_id, row.top_up_id): codes(row) for row in db.session.scalars(coded)}
+    result = []
     for cycle_id, code, balance in db.session.execute(years):
-        those = further.get(cycle_id, [])
-        own = -balance - Money.sum(one.amount for one in those)
-        if own:  # a later batch has only top-ups
-            found.append(Grant(code, None, "", own, known.get((cycle_id, None))))
-        found += [
-            Grant(code, one.number, one.document, one.amount, known.get((cycle_id, one.id))) for one in those
+        cycle_top_ups = top_ups_by_cycle.get(cycle_id, [])
+        base_amount = -balance - Money.sum(top_up.amount for top_up in cycle_top_ups)
+        if base_amount:  # a later batch has only top-ups
+            result.append(Grant(code, None, "", base_amount, codes_by_grant.get((cycle_id, None))))
+        result += [
+            Grant(
+                code, top_up.number, top_up.document, top_up.amount, codes_by_grant.get((cycle_id, top_up.id))
+            )
+            for top_up in cycle_top_ups
         ]
-    return found
+    return result

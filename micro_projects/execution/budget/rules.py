@@ -52,7 +52,7 @@ class Codes:
 
 def typed(item: str, functional: str, economic: str, department: str) -> Codes:
     """Normalise and validate entered budget codes. Raises `Refused` (422) if one is missing or malformed."""
-    codes = Codes(item.strip(), *(_digits(one) for one in (functional, economic, department)))
+    codes = Codes(item.strip(), *(_digits(code) for code in (functional, economic, department)))
     require(codes.item, NO_ITEM)
     require(re.fullmatch(r"2[0-9]{6}", codes.functional), FUNCTIONAL)
     require(re.fullmatch(r"5[0-9]{4}", codes.economic), ECONOMIC)

@@ -32,10 +32,10 @@ def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
     community, cycle = places.place(place), cycles.cycle(place, year)
     require(may(get_actor(), "project.classify", cycle.place_id, cycle.path), NOT_ALLOWED)
     top_up = top_ups.one(cycle.id, number) if number else None
-    known = queries.of_grant(cycle.id, top_up.id if top_up else None)
-    usual = known or queries.suggested(cycle)
-    form = Classify(data=asdict(usual) if usual else {})
-    back = url_for("bank.vouchers", place=place)
+    current = queries.of_grant(cycle.id, top_up.id if top_up else None)
+    initial = current or queries.suggested(cycle)
+    form = Classify(data=asdict(initial) if initial else {})
+    back_url = url_for("bank.vouchers", place=place)
     return handle_form(
         form,
         lambda now: actions.classify_grant(get_actor(), cycle, top_up, form.codes(), now),
@@ -45,11 +45,11 @@ def classify_grant(place: str, year: Slug, number: int | None = None) -> Any:
             cycle=cycle,
             top_up=top_up,
             form=form,
-            is_guess=usual is not None and known is None,
-            back=back,
+            is_guess=initial is not None and current is None,
+            back=back_url,
             extra=format_refusal_lines(refused),
         ),
-        back,
+        back_url,
     )
 
 
@@ -59,8 +59,8 @@ def classify_payment(code: str, number: int) -> Any:
     """Show and handle the budget code form for one payment."""
     project = projects.project(code)
     request = projects.payment(project.id, number)
-    known = queries.of_payment(project, request)
-    form = Classify(data=asdict(known.codes) if known else {})
+    current = queries.of_payment(project, request)
+    form = Classify(data=asdict(current.codes) if current else {})
     return handle_project_form(
         project,
         "project.classify",

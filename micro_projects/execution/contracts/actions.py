@@ -64,8 +64,10 @@ def award_stands(project: Project, now: datetime) -> None:
     waiting.open_task(project, "contract", "officer", now, due=places.due_after(now, days))
     award = award_queries.award(project.id)
     if award is not None:
-        firm = award_queries.firm_person(award.contractor_id)
-        inbox.send_notification([firm], build_message(CONTRACT_READY, title=project.title), url(project), now)
+        representative_id = award_queries.firm_person(award.contractor_id)
+        inbox.send_notification(
+            [representative_id], build_message(CONTRACT_READY, title=project.title), url(project), now
+        )
 
 
 def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], now: datetime) -> Contract:
@@ -76,23 +78,23 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
     permit(by, "project.contract", project.place_id, project.path)
     parties.require_no_conflict_of_interest(by, project)
     notice_actions.require_gate(project.ref, "E1", now)
-    award, pack = (
+    award, ruleset = (
         require_found(award_queries.award(project.id), refusals.NO_AWARD),
         get_contract_rules(project),
     )
     parties.require_going_on(project)
     require_may_sign(award, now)
     require_terms(project, award.amount, terms, parts)
-    signed = Contract(
+    signed_contract = Contract(
         project_id=project.id,
         contractor_id=award.contractor_id,
         award_id=award.id,
         number=terms.number,
         amount=terms.amount,
         advance=terms.advance,
-        retention=pack.retention,
-        penalty=pack.penalty,
-        penalty_most=pack.penalty_most,
+        retention=ruleset.retention,
+        penalty=ruleset.penalty,
+        penalty_most=ruleset.penalty_most,
         signed_on=terms.signed_on,
         starts_on=terms.starts_on,
         ends_on=terms.ends_on,
@@ -101,15 +103,15 @@ def contract(by: Actor, project: Project, terms: Terms, parts: Sequence[Part], n
         ended_at=None,
         ended_reason=None,
     )
-    store_contract(by, project, signed, parts, "contract", now)
+    store_contract(by, project, signed_contract, parts, "contract", now)
     waiting.open_task(project, "start", "worker", now, due=end_of(terms.starts_on))
     due = waiting.get_report_deadline(project, terms.ends_on, "request_acceptance")
     waiting.open_task(project, "request_acceptance", "contractor", now, due=due)
-    if signed.advance:
-        words = build_message(MAY_ASK_ADVANCE, title=project.title, amount=signed.advance)
-        firm = award_queries.firm_person(signed.contractor_id)
-        inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
-    return signed
+    if signed_contract.advance:
+        message = build_message(MAY_ASK_ADVANCE, title=project.title, amount=signed_contract.advance)
+        representative_id = award_queries.firm_person(signed_contract.contractor_id)
+        inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
+    return signed_contract
 
 
 def store_contract(
@@ -143,14 +145,14 @@ def require_plan(project: Project, terms: Terms, parts: Sequence[Part]) -> None:
     """Raise `Refused` if the weights, dates or payments of the milestones (`parts`), or the advance, do not fit the
     contract terms.
     """
-    pack = pack_of(project)
+    ruleset = pack_of(project)
     weights = [part.weight for part in parts]
     require(rules.weights_whole(weights), refusals.WEIGHTS, sum=sum(weights))
     in_time = rules.in_time(
         terms.starts_on, terms.ends_on, [part.due_on for part in parts], one_day=project.paperwork != "works"
     )
     require(in_time, refusals.WRONG_DATES)
-    limit = pack.share(pack.advance, terms.amount)
+    limit = ruleset.share(ruleset.advance, terms.amount)
     require(terms.advance <= limit, refusals.ADVANCE_OVER, amount=terms.advance, limit=limit)
     total = terms.advance + Money.sum(part.amount for part in parts)
     require(total <= terms.amount, refusals.PLAN_OVER_CONTRACT, sum=total, amount=terms.amount)
@@ -190,30 +192,41 @@ def add_milestones(project: Project, signed: Contract, parts: Sequence[Part], no
         )
 
 
-def _describe_contract(project: Project, signed: Contract, firm: Contractor, count: int) -> Sentence:
+def _describe_contract(
+    project: Project, signed_contract: Contract, contractor: Contractor, count: int
+) -> Sentence:
     """Return the public summary of a contract with `count` milestones, worded for the project's kind."""
-    known = {"code": project.code, "title": project.title, "amount": signed.amount}
+    params = {"code": project.code, "title": project.title, "amount": signed_contract.amount}
     if project.purchase:
-        return build_message(PURCHASED, **known, method=build_message(METHODS[project.purchase]))
+        return build_message(PURCHASED, **params, method=build_message(METHODS[project.purchase]))
     if project.paperwork == "works":
-        return build_message(SIGNED, **known, firm=firm.name, ends=end_of(signed.ends_on), count=count)
+        return build_message(
+            SIGNED, **params, firm=contractor.name, ends=end_of(signed_contract.ends_on), count=count
+        )
     reason = explain_no_retention(project.paperwork, project.approved, pack_of(project))
     return build_message(
         SIGNED_BY_KIND[project.paperwork],
-        **known,
-        firm=firm.name,
-        starts=on(signed.starts_on),
-        ends=on(signed.ends_on),
+        **params,
+        firm=contractor.name,
+        starts=on(signed_contract.starts_on),
+        ends=on(signed_contract.ends_on),
         retention=build_message(reason) if reason else "",
     )
 
 
-def _disclose(by: Actor, project: Project, signed: Contract, parts: Sequence[Part], now: datetime) -> None:
+def _disclose(
+    by: Actor, project: Project, signed_contract: Contract, parts: Sequence[Part], now: datetime
+) -> None:
     """Post the contract's amount to the ledger and publish its terms and milestones."""
-    firm = db.session.get_one(Contractor, signed.contractor_id)
-    words = _describe_contract(project, signed, firm, len(parts))
+    contractor = db.session.get_one(Contractor, signed_contract.contractor_id)
+    message = _describe_contract(project, signed_contract, contractor, len(parts))
     funds.contract(
-        by, project.subject, signed.amount, words, build_contract_facts(project, signed, firm, parts), now
+        by,
+        project.subject,
+        signed_contract.amount,
+        message,
+        build_contract_facts(project, signed_contract, contractor, parts),
+        now,
     )
 
 

@@ -47,9 +47,9 @@ def _typed(part: Part) -> dict[str, Any]:
     return {**_values(part), "title": _(part.title), "evidence": _(part.evidence)}
 
 
-def _values(of: Part | Terms) -> dict[str, Any]:
+def _values(record: Part | Terms) -> dict[str, Any]:
     """Return the dataclass's fields as a shallow dict."""
-    return {field.name: getattr(of, field.name) for field in fields(of)}
+    return {field.name: getattr(record, field.name) for field in fields(record)}
 
 
 class ContractForm(Form):
@@ -65,7 +65,7 @@ class ContractForm(Form):
 
     def validate(self, extra_validators: Any = None) -> bool:
         """Validate the form, requiring a title, weight and date in every non-empty milestone row."""
-        whole: bool = super().validate(extra_validators)
+        is_valid: bool = super().validate(extra_validators)
         for row in self.milestones:
             if row.form.is_empty():
                 continue
@@ -73,8 +73,8 @@ class ContractForm(Form):
                 field = row.form[name]
                 if not field.data and not field.errors:
                     field.errors = [*field.errors, _l("请填写这一项。")]
-                    whole = False
-        return whole
+                    is_valid = False
+        return is_valid
 
     def with_room(self) -> ContractForm:
         """Pad the contract form with empty milestone rows up to the maximum and return it."""
@@ -107,7 +107,13 @@ class ContractForm(Form):
     def parts(self) -> list[Part]:
         """Return the milestones entered in the non-empty rows."""
         return [
-            Part(r.title.data, r.evidence.data or "", r.weight.data, r.amount.data or ZERO, r.due_on.data)
-            for r in (row.form for row in self.milestones)
-            if not r.is_empty()
+            Part(
+                subform.title.data,
+                subform.evidence.data or "",
+                subform.weight.data,
+                subform.amount.data or ZERO,
+                subform.due_on.data,
+            )
+            for subform in (row.form for row in self.milestones)
+            if not subform.is_empty()
         ]

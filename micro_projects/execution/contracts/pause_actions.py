@@ -32,7 +32,7 @@ def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime
     parties.require_no_conflict_of_interest(by, project)  # A pause extends the contractor's deadlines.
     require(reason.strip(), refusals.REASON_NEEDED)
     require(until > now.astimezone(ZONE).date(), refusals.RESUMES_TOO_SOON)
-    made = Pause(
+    pause = Pause(
         project_id=project.id,
         reason=reason,
         by_id=by.id,
@@ -43,13 +43,13 @@ def suspend(by: Actor, project: Project, reason: str, until: date, now: datetime
         resumed_reason=None,
         days=None,
     )
-    db.session.add(made)
+    db.session.add(pause)
     apply_transition(project, MACHINE, "suspend", by=by, at=now)
     waiting.pause(project)
     waiting.open_task(project, "resume", "officer", now, due=waiting.end_of(until))
-    words = build_message(SUSPENDED, code=project.code, title=project.title, reason=reason, until=on(until))
-    disclose(project, "suspend", words, now, {"reason": reason, "resume_on": until.isoformat()})
-    return made
+    message = build_message(SUSPENDED, code=project.code, title=project.title, reason=reason, until=on(until))
+    disclose(project, "suspend", message, now, {"reason": reason, "resume_on": until.isoformat()})
+    return pause
 
 
 def end_with_contract(by: Actor, project: Project, reason: str, now: datetime) -> None:
@@ -59,9 +59,9 @@ def end_with_contract(by: Actor, project: Project, reason: str, now: datetime) -
 
 def close(project: Project, person_id: int, reason: str, at: datetime) -> None:
     """Close the project's open pause, if any, without resuming work or extending deadlines."""
-    made = queries.pause(project.id)
-    if made is not None:
-        made.resumed_at, made.resumed_by, made.resumed_reason, made.days = at, person_id, reason, 0
+    pause = queries.pause(project.id)
+    if pause is not None:
+        pause.resumed_at, pause.resumed_by, pause.resumed_reason, pause.days = at, person_id, reason, 0
         db.session.flush()
 
 
@@ -69,11 +69,11 @@ def resume(by: Actor, project: Project, reason: str, now: datetime) -> None:
     """Resume paused work as the officer and extend unfinished deadlines by the number of days paused."""
     permit(by, "project.resume", project.place_id, project.path)
     require(reason.strip(), refusals.REASON_NEEDED)
-    made = require_found(queries.pause(project.id), refusals.NOT_RUNNING)
-    days = (now.astimezone(ZONE).date() - made.at.astimezone(ZONE).date()).days
-    made.resumed_at, made.resumed_by, made.resumed_reason, made.days = now, by.id, reason, days
+    pause = require_found(queries.pause(project.id), refusals.NOT_RUNNING)
+    days = (now.astimezone(ZONE).date() - pause.at.astimezone(ZONE).date()).days
+    pause.resumed_at, pause.resumed_by, pause.resumed_reason, pause.days = now, by.id, reason, days
     apply_transition(project, MACHINE, "resume", by=by, at=now)
     waiting.complete_task(project, "resume", now)
     waiting.postpone(project, days, now)
-    words = build_message(RESUMED, code=project.code, title=project.title, reason=reason, days=days)
-    disclose(project, "resume", words, now, {"days": days, "reason": reason})
+    message = build_message(RESUMED, code=project.code, title=project.title, reason=reason, days=days)
+    disclose(project, "resume", message, now, {"days": days, "reason": reason})

@@ -62,40 +62,40 @@ def text(
     return Document(title, office, project.code, now, pieces, watermark=_("待签"))
 
 
-def _kept(pack: Pack) -> str:
+def _kept(ruleset: Pack) -> str:
     """Return the retention and warranty clause. The warranty starts at first use, which may precede acceptance."""
-    if not pack.retention:
-        return str(_("不留质保金；质保期自启用之日起%(months)d个月。", months=pack.retention_months))
+    if not ruleset.retention:
+        return str(_("不留质保金；质保期自启用之日起%(months)d个月。", months=ruleset.retention_months))
     return str(
         _(
             "每次付节点款留%(share)s%%作质保金，预付款不留；质保期自启用之日起%(months)d个月，"
             "期满、没有未修好的缺陷时退还。",
-            share=f"{pack.retention / 100:g}",
-            months=pack.retention_months,
+            share=f"{ruleset.retention / 100:g}",
+            months=ruleset.retention_months,
         )
     )
 
 
-def _clauses(kind: str, pack: Pack, *, warranty: bool = True) -> list[str]:
+def _clauses(kind: str, ruleset: Pack, *, warranty: bool = True) -> list[str]:
     """Return the translated standard contract clauses for a project kind under the cycle's rules."""
-    own = {
+    kind_clause = {
         "service": _("乙方安排有相应资格的人员到场；人员变动要提前告诉社区，服务次数和时长不得减少。"),
         "goods": _("货物应当全新、合格，与报价的品牌和型号一致；开箱时甲方、监督员和乙方都在场。"),
         "works": _("乙方负责施工安全和围挡，不占用消防通道；隐蔽工程先拍照、经监督员查验，再覆盖。"),
     }[kind]
     return [
         _("乙方按居民决议的内容完成。要改变内容、金额或工期的，先按规定办理变更并公示，没有生效前不得改变。"),
-        own,
+        kind_clause,
         _("每个节点完成后，乙方提交表中的佐证，由居民监督员查验、社区工作者核实。核实后才付这个节点的款。"),
-        _kept(pack) if warranty else _("服务没有需要保修的实物，质保金不适用。"),
+        _kept(ruleset) if warranty else _("服务没有需要保修的实物，质保金不适用。"),
         _(
             "因乙方原因迟延完工的，每天按合同金额的%(day)s%%计违约金，最多%(most)s%%，从结算款中扣除。",
-            day=f"{pack.penalty / 100:g}",
-            most=f"{pack.penalty_most / 100:g}",
+            day=f"{ruleset.penalty / 100:g}",
+            most=f"{ruleset.penalty_most / 100:g}",
         )
-        if pack.penalty
+        if ruleset.penalty
         else _("迟延完工不按天计违约金。"),
-        _("质保期内出现的缺陷，乙方应在接到通知后%(days)d个工作日内免费修好。", days=pack.defect_days)
+        _("质保期内出现的缺陷，乙方应在接到通知后%(days)d个工作日内免费修好。", days=ruleset.defect_days)
         if warranty
         else _("乙方记录每场服务的日期、人数和照片，并收集参加者的反馈。"),
         _("节点、付款、变更、验收和决算都会公开；个人信息遮盖。乙方不得向居民另外收费。"),

@@ -97,15 +97,15 @@ def drafted(
     advance = min(_whole(amount, template.advance), most_advance)
     starts = today + timedelta(days=1)
     days = max(days, len(template.steps))
-    rest, left, parts = amount - advance, amount - advance, []
+    rest, remaining, parts = amount - advance, amount - advance, []
     for step in template.steps:
-        paid = left if step is template.steps[-1] else _whole(rest, step.weight)
-        left -= paid
+        paid = remaining if step is template.steps[-1] else _whole(rest, step.weight)
+        remaining -= paid
         due = starts + timedelta(days=max(1, days * step.by // 100))
         parts.append(Part(step.title, step.evidence, step.weight, paid, due))
     return Terms(number, amount, advance, today, starts, starts + timedelta(days=days)), parts
 
 
-def _whole(of: Money, percent: int) -> Money:
+def _whole(amount: Money, percent: int) -> Money:
     """Return `percent` of an amount, rounded down to whole yuan."""
-    return Money(of.fen * percent // 10_000 * 100) if percent else ZERO
+    return Money(amount.fen * percent // 10_000 * 100) if percent else ZERO

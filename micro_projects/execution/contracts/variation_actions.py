@@ -92,8 +92,10 @@ def propose_variation(
     earned = milestone.state == "verified" and amount < ZERO
     require(not earned, refusals.VERIFIED_ALREADY, milestone=milestone.title)
     require_within(project, milestone, amount)
-    before = [v.amount for v in queries.effective(contract.id)]
-    council = rules.passes_council(before, amount, contract.amount, pack_of(project).variation, scope)
+    earlier_amounts = [earlier.amount for earlier in queries.effective(contract.id)]
+    council = rules.passes_council(
+        earlier_amounts, amount, contract.amount, pack_of(project).variation, scope
+    )
     variation = Variation(
         project_id=project.id,
         contract_id=contract.id,
@@ -121,10 +123,10 @@ def put_forward(by: Actor, project: Project, variation: Variation, now: datetime
     db.session.flush()
     number, fen = variation.number, variation.amount.fen
     journal.write_audit_entry(by, "project.propose_variation", project.ref, now, number=number, fen=fen)
-    what, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
-    waiting.open_task(project, what, holder, now)
-    words = build_message(PROPOSED, **_known(project, variation), reason=variation.reason)
-    disclose(project, "variation_proposed", words, now, _facts(variation))
+    task, holder = ("vary_council", "council") if variation.council else ("vary_officer", "officer")
+    waiting.open_task(project, task, holder, now)
+    message = build_message(PROPOSED, **_known(project, variation), reason=variation.reason)
+    disclose(project, "variation_proposed", message, now, _facts(variation))
     return variation
 
 
@@ -143,8 +145,8 @@ def require_within(
         require(total <= project.cap, refusals.OVER_CAP, total=total, cap=project.cap)
         assert project.cycle_id is not None
         promised = ZERO if noticed else on_notice_elsewhere(project)
-        left = max(find_available(project.cycle_id, "variation_reserve") - promised, ZERO)
-        require(amount <= left, refusals.OVER_RESERVE, left=left, amount=amount)
+        available = max(find_available(project.cycle_id, "variation_reserve") - promised, ZERO)
+        require(amount <= available, refusals.OVER_RESERVE, left=available, amount=amount)
     if milestone is not None and amount < ZERO:
         limit = min(payable(milestone), ledger.balance(project.id, "contracted"))
         require(-amount <= limit, refusals.OVER_REDUCED, limit=limit)
@@ -215,9 +217,9 @@ def confirm_variation(by: Actor, project: Project, now: datetime) -> None:
     waiting.complete_task(project, "vary_officer", now)
     if variation.council:
         apply_transition(variation, VARIATION, "post", by=by, at=now, project=project.id)
-        words = _noticed(project, variation)
+        message = _noticed(project, variation)
         notice_actions.post_notice(
-            by, "E6", project.subject, [project.ref], words, now, facts=_facts(variation)
+            by, "E6", project.subject, [project.ref], message, now, facts=_facts(variation)
         )
     else:
         variation.effective_at = now
@@ -299,44 +301,44 @@ def lapse(by: Actor, project: Project, variation: Variation, why: str, now: date
     """
     variation.decided_reason = why
     apply_transition(variation, VARIATION, "lapse", by=by, at=now, project=project.id, why=why)
-    known = {"title": project.title, "number": variation.number, "why": build_message(LAPSES[why])}
-    told = parties.with_firm(project, variation.proposed_by) | {variation.decided_by}
-    inbox.send_notification(told, build_message(NOT_POSSIBLE, **known), f"{url(project)}/plan", now)
-    words = build_message(LAPSED, code=project.code, **known)
-    disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
+    params = {"title": project.title, "number": variation.number, "why": build_message(LAPSES[why])}
+    recipients = parties.with_firm(project, variation.proposed_by) | {variation.decided_by}
+    inbox.send_notification(recipients, build_message(NOT_POSSIBLE, **params), f"{url(project)}/plan", now)
+    message = build_message(LAPSED, code=project.code, **params)
+    disclose(project, "variation_ended", message, now, {**_facts(variation), "state": variation.state})
 
 
 def _ended(project: Project, variation: Variation, now: datetime) -> None:
     """Send notifications and publish that a variation ended without taking effect."""
-    known = {"code": project.code, "title": project.title, "number": variation.number}
+    params = {"code": project.code, "title": project.title, "number": variation.number}
     reason = variation.decided_reason
-    words = build_message(REFUSED, **known, reason=reason) if reason else build_message(ENDED, **known)
+    message = build_message(REFUSED, **params, reason=reason) if reason else build_message(ENDED, **params)
     _tell(project, variation, NOT_VARIED, now)
-    disclose(project, "variation_ended", words, now, {**_facts(variation), "state": variation.state})
+    disclose(project, "variation_ended", message, now, {**_facts(variation), "state": variation.state})
 
 
-def _tell(project: Project, variation: Variation, letter: str, now: datetime) -> None:
-    """Notify the variation's proposer and the contractor of its outcome, using the message id `letter`."""
-    words = build_message(letter, title=project.title, number=variation.number)
+def _tell(project: Project, variation: Variation, msgid: str, now: datetime) -> None:
+    """Notify the variation's proposer and the contractor of its outcome, using the message id `msgid`."""
+    message = build_message(msgid, title=project.title, number=variation.number)
     inbox.send_notification(
-        parties.with_firm(project, variation.proposed_by), words, f"{url(project)}/plan", now
+        parties.with_firm(project, variation.proposed_by), message, f"{url(project)}/plan", now
     )
 
 
 def _take_effect(by: Actor, project: Project, variation: Variation, now: datetime) -> None:
     """Apply a variation to the project's scope, deadlines and ledger, send notifications and publish it."""
-    words = build_message(EFFECTIVE, **_known(project, variation))
+    message = build_message(EFFECTIVE, **_known(project, variation))
     _tell(project, variation, VARIED, now)
     if variation.milestone_id is None:
         _rescope(project, variation, now)
     elif variation.days:
         waiting.postpone(project, variation.days, now, variation.milestone_id)
     if variation.amount and variation.contract_id is None:
-        funds.add(by, project.subject, variation.amount, words, _facts(variation), now)
+        funds.add(by, project.subject, variation.amount, message, _facts(variation), now)
     elif variation.amount:
-        funds.vary(by, project.subject, variation.amount, words, _facts(variation), now)
+        funds.vary(by, project.subject, variation.amount, message, _facts(variation), now)
     else:
-        disclose(project, "variation", words, now, _facts(variation))
+        disclose(project, "variation", message, now, _facts(variation))
     procedure_actions.apply_limit(by, project.id, now)
 
 

@@ -37,7 +37,7 @@ FARTHEST = timedelta(days=5 * 366)
 def contract(code: str) -> Any:
     """Show and handle the contract form, prefilled with defaults for the project's kind."""
     project = queries.project(code)
-    basis, pack = contract_queries.basis(project), get_contract_rules(project)
+    basis, ruleset = contract_queries.basis(project), get_contract_rules(project)
     form = _form(project, basis)
     if basis is not None:
         between(form.signed_on, basis.award.at, now())
@@ -52,7 +52,7 @@ def contract(code: str) -> Any:
         step="contract",
         template="execution/contract.html",
         basis=basis,
-        pack=pack,
+        pack=ruleset,
     )
 
 
@@ -60,13 +60,13 @@ def _form(project: Project, basis: Basis | None) -> ContractForm:
     """Build the contract form, prefilled from the award and quotation if `basis` is given."""
     if basis is None:
         return ContractForm().with_room()
-    today, pack = now().astimezone(ZONE).date(), get_contract_rules(project)
+    today, ruleset = now().astimezone(ZONE).date(), get_contract_rules(project)
     number = f"{project.code}-HT{len(queries.contracts(project.id)) + 1}"
-    most, days = pack.share(pack.advance, basis.award.amount), basis.quotation.days or 0
-    drafted = contract_template.drafted(project.kind, number, basis.award.amount, days, today, most)
+    max_advance, days = ruleset.share(ruleset.advance, basis.award.amount), basis.quotation.days or 0
+    draft = contract_template.drafted(project.kind, number, basis.award.amount, days, today, max_advance)
     if project.paperwork != "works" and days <= contract_template.SHORT_DAYS:
-        drafted = contract_template.draft_short(project.kind, number, basis.award.amount, days, today)
-    form = ContractForm.drafted(*drafted).with_room()
+        draft = contract_template.draft_short(project.kind, number, basis.award.amount, days, today)
+    form = ContractForm.drafted(*draft).with_room()
     if project.paperwork != "works":
         form.starts_on.label.text, form.ends_on.label.text = _("开始日期"), _("结束日期")
     return form
@@ -89,9 +89,9 @@ def contract_text(code: str) -> Any:
         contract_queries.office(project),
         redact_version(basis.resolved).wish if basis.resolved else "",
     )
-    typed = (form.terms(), form.parts(), get_contract_rules(project), now())
+    arguments = (form.terms(), form.parts(), get_contract_rules(project), now())
     return documents.send_pdf(
-        lambda: contract_printing.text(project, office, basis.firm, wish, *typed), f"{code}-draft"
+        lambda: contract_printing.text(project, office, basis.firm, wish, *arguments), f"{code}-draft"
     )
 
 

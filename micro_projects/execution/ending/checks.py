@@ -26,45 +26,51 @@ def lists() -> Iterator[Finding]:
     query = select(SubjectRow.code, Acceptance.number).join(
         SubjectRow, SubjectRow.id == Acceptance.project_id
     )
-    open_ = exists().where(
+    has_open_item = exists().where(
         CheckItem.acceptance_id == Acceptance.id, CheckItem.state.not_in(("passed", "not_applicable"))
     )
-    for code, number in db.session.execute(query.where(Acceptance.cosigned_by.is_not(None), open_)):
+    for code, number in db.session.execute(query.where(Acceptance.cosigned_by.is_not(None), has_open_item)):
         yield Finding(PEOPLE, f"project {code}: acceptance {number} was signed with an item that is not good")
-    mended = aliased(CheckTurn)
-    own = (
+    rectification = aliased(CheckTurn)
+    self_passed = (
         select(SubjectRow.code, CheckItem.number)
         .join(Acceptance, Acceptance.project_id == SubjectRow.id)
         .join(CheckItem, CheckItem.acceptance_id == Acceptance.id)
         .join(CheckTurn, and_(CheckTurn.item_id == CheckItem.id, CheckTurn.kind == "passed"))
         .outerjoin(
-            mended,
-            and_(mended.item_id == CheckItem.id, mended.kind == "answered", mended.by_id == CheckTurn.by_id),
+            rectification,
+            and_(
+                rectification.item_id == CheckItem.id,
+                rectification.kind == "answered",
+                rectification.by_id == CheckTurn.by_id,
+            ),
         )
-        .where(or_(mended.id.is_not(None), CheckTurn.by_id == Acceptance.requested_by))
+        .where(or_(rectification.id.is_not(None), CheckTurn.by_id == Acceptance.requested_by))
     )
-    for code, number in db.session.execute(own):
+    for code, number in db.session.execute(self_passed):
         yield Finding(PEOPLE, f"project {code}: item {number} was passed by whoever had done it")
 
 
 def penalties() -> Iterator[Finding]:
     """Yield findings for late penalties that differ from the ledger or exceed the contract's cap."""
-    taken = (
+    posted_sum = (
         select(func.sum(Posting.amount))
         .where(Posting.subject_id == Settlement.project_id, Posting.act == "penalty")
         .correlate(Settlement)
         .scalar_subquery()
     )
     query = (
-        select(SubjectRow.code, Settlement.penalty, taken, Contract.amount, Contract.penalty_most)
+        select(SubjectRow.code, Settlement.penalty, posted_sum, Contract.amount, Contract.penalty_most)
         .join(SubjectRow, SubjectRow.id == Settlement.project_id)
         .join(Contract, and_(Contract.project_id == Settlement.project_id, Contract.ended_at.is_(None)))
     )
-    for code, said, posted, amount, most in db.session.execute(query):
+    for code, recorded, posted, amount, cap in db.session.execute(query):
         posted = posted if isinstance(posted, Money) else Money(int(posted or 0))
-        if said != posted:
-            yield Finding(LEDGER, f"project {code}: {posted.fen} fen of penalty were taken, not {said.fen}")
-        if posted > ZERO and posted.fen * 10_000 > amount.fen * most:
+        if recorded != posted:
+            yield Finding(
+                LEDGER, f"project {code}: {posted.fen} fen of penalty were taken, not {recorded.fen}"
+            )
+        if posted > ZERO and posted.fen * 10_000 > amount.fen * cap:
             yield Finding(LEDGER, f"project {code}: the penalty passes what its contract says")
 
 

@@ -49,12 +49,14 @@ def propose_replacement(by: Actor, project: Project, reason: str, fault: str, no
     permit(by, "project.propose_replacement", project.place_id, project.path)
     require(MACHINE.can(project.state, "replace"), refusals.NOT_RUNNING)
     contract = parties.contract_in_force(project)
-    made = hear_firm(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE_FIRST, only_contract=True)
-    due = places.due_after(made.hear_until or now, pack_of(project).vary_days)
+    replacement = hear_firm(
+        by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE_FIRST, only_contract=True
+    )
+    due = places.due_after(replacement.hear_until or now, pack_of(project).vary_days)
     waiting.open_task(project, "replace_finance", "finance", now, due=due)
-    words = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
-    disclose(project, "termination_proposed", words, now, {"fault": fault, "reason": reason})
-    return made
+    message = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
+    disclose(project, "termination_proposed", message, now, {"fault": fault, "reason": reason})
+    return replacement
 
 
 def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
@@ -64,27 +66,33 @@ def _to_decide(by: Actor, project: Project, now: datetime) -> Termination:
     """
     permit(by, "project.replace", project.place_id, project.path)
     parties.require_no_conflict_of_interest(by, project)
-    made = queries.termination(project.id)
-    made = require_found(made if parties.is_being_replaced(made) else None, settlement_rules.NO_REPLACEMENT)
-    require(by.id != made.proposed_by, refusals.OWN_WORK)
-    heard = made.heard_at is not None or made.hear_until is None or made.hear_until <= now
-    require(heard, settlement_rules.STILL_HEARING, at=made.hear_until)
-    return made
+    replacement = queries.termination(project.id)
+    replacement = require_found(
+        replacement if parties.is_being_replaced(replacement) else None, settlement_rules.NO_REPLACEMENT
+    )
+    require(by.id != replacement.proposed_by, refusals.OWN_WORK)
+    hearing_over = (
+        replacement.heard_at is not None or replacement.hear_until is None or replacement.hear_until <= now
+    )
+    require(hearing_over, settlement_rules.STILL_HEARING, at=replacement.hear_until)
+    return replacement
 
 
 def keep_firm(by: Actor, project: Project, reason: str, now: datetime) -> None:
     """Reject a proposed contractor replacement as finance staff; the contract continues."""
-    made = _to_decide(by, project, now)
+    replacement = _to_decide(by, project, now)
     require(reason.strip(), refusals.REASON_NEEDED)
-    made.carried, made.carried_at, made.closed_at = False, now, now
+    replacement.carried, replacement.carried_at, replacement.closed_at = False, now, now
     db.session.flush()
     journal.write_audit_entry(by, "project.keep_firm", project.ref, now)
-    for what in ("hear_firm", "replace_finance"):
-        waiting.complete_task(project, what, now)
-    letter = build_message(FIRM_KEPT, title=project.title, reason=reason)
-    inbox.send_notification(parties.with_firm(project, made.proposed_by), letter, url(project), now)
-    words = build_message(KEPT, code=project.code, title=project.title, reason=reason)
-    disclose(project, "termination_lost", words, now)
+    for task in ("hear_firm", "replace_finance"):
+        waiting.complete_task(project, task, now)
+    notification = build_message(FIRM_KEPT, title=project.title, reason=reason)
+    inbox.send_notification(
+        parties.with_firm(project, replacement.proposed_by), notification, url(project), now
+    )
+    message = build_message(KEPT, code=project.code, title=project.title, reason=reason)
+    disclose(project, "termination_lost", message, now)
 
 
 def replace(by: Actor, project: Project, now: datetime) -> None:
@@ -93,34 +101,38 @@ def replace(by: Actor, project: Project, now: datetime) -> None:
     Verified work stays owed to its contractor; the remaining money is available for the next one. A contractor at
     fault is put up for suspension (notice E7).
     """
-    made = _to_decide(by, project, now)
+    replacement = _to_decide(by, project, now)
     contract = parties.contract_in_force(project)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    open_ = queries.open_payments(project.id)
-    require(open_ == 0, refusals.PAYMENTS_OPEN, open=open_)
-    pause_actions.end_with_contract(by, project, made.reason, now)
+    open_count = queries.open_payments(project.id)
+    require(open_count == 0, refusals.PAYMENTS_OPEN, open=open_count)
+    pause_actions.end_with_contract(by, project, replacement.reason, now)
     take(project, "replace", by=by, at=now)
-    made.carried, made.carried_at = True, now
-    made.confirmed_by, made.confirmed_at, made.closed_at = by.id, now, now
+    replacement.carried, replacement.carried_at = True, now
+    replacement.confirmed_by, replacement.confirmed_at, replacement.closed_at = by.id, now, now
     db.session.flush()
     for milestone in queries.milestones(contract.id):
         if milestone.state != "verified":
             apply_transition(milestone, MILESTONE, "drop", by=by, at=now)
-    contract.ended_at, contract.ended_reason = now, made.reason
+    contract.ended_at, contract.ended_reason = now, replacement.reason
     waiting.meet_all(project, now)
-    firm = award_queries.firm_person(contract.contractor_id)
+    representative_id = award_queries.firm_person(contract.contractor_id)
     inbox.send_notification(
-        [firm], build_message(CONTRACT_ENDED, title=project.title), url(project), now, at_once=True
+        [representative_id],
+        build_message(CONTRACT_ENDED, title=project.title),
+        url(project),
+        now,
+        at_once=True,
     )
     advance_actions.ask_back(project, contract, now)
     all_asked(project, contract, now)  # Of a reversed advance, only the earned part may be requested again.
     let_ask(project, contract, owed(contract), now, TO_ASK_REST)
     if award := award_queries.award(project.id):
-        cancel_award(by, project, award, made.reason, now)
+        cancel_award(by, project, award, replacement.reason, now)
     else:  # an imported contract
         due = places.due_after(now, pack_of(project).procure_days)
         waiting.open_task(project, "procure", "officer", now, due=due)
-    words = build_message(REPLACED, code=project.code, title=project.title, reason=made.reason_told)
-    funds.replace(by, project.subject, kept_under_contract(project, unpaid(project)), words, now)
-    if made.fault == "contractor":
-        suspend(by, project, "replaced", made.reason, now, told=made.reason_told)
+    message = build_message(REPLACED, code=project.code, title=project.title, reason=replacement.reason_told)
+    funds.replace(by, project.subject, kept_under_contract(project, unpaid(project)), message, now)
+    if replacement.fault == "contractor":
+        suspend(by, project, "replaced", replacement.reason, now, told=replacement.reason_told)

@@ -89,8 +89,10 @@ def order_mending(
     require(reason.strip(), refusals.REASON_NEEDED)
     require(amount > ZERO, NOTHING_TO_MOVE)
     days = pack_of(project).defect_days
-    open_ = {one.defect.id: one for one in retention_queries.defects(project, days)}
-    defect, mend_until = require_found(open_.get(defect_id), NO_DEFECT)
+    open_defects = {
+        open_defect.defect.id: open_defect for open_defect in retention_queries.defects(project, days)
+    }
+    defect, mend_until = require_found(open_defects.get(defect_id), NO_DEFECT)
     require(not defect.mended, SAID_TO_BE_MENDED)
     mend_until = require_found(mend_until, NO_DEFECT)
     require(now >= mend_until, STILL_TIME, at=mend_until)
@@ -101,8 +103,8 @@ def order_mending(
     ties = tie_queries.with_overseers(project, firm, now)
     require(by.id not in {tie.person for tie in ties}, TIED)
     require(defect.id not in retention_queries.given(project.id, now), ORDERED_ALREADY)
-    left = retention_queries.left(contract, now)
-    require(amount <= left, OVER_RETENTION, left=left, amount=amount)
+    retention_left = retention_queries.left(contract, now)
+    require(amount <= retention_left, OVER_RETENTION, left=retention_left, amount=amount)
     row = Mending(
         project_id=project.id,
         defect_id=defect.id,
@@ -117,14 +119,17 @@ def order_mending(
     journal.write_audit_entry(by, "project.order_mending", project.ref, now, defect=defect.id, fen=amount.fen)
     waiting.open_task(project, "mend", "contractor", now, due=places.due_after(now, days), ref_id=row.id)
     page = f"{url(project)}/warranty"
-    old = award_queries.firm_person(contract.contractor_id)
+    original_representative = award_queries.firm_person(contract.contractor_id)
     inbox.send_notification(
         [firm.person_id], build_message(TO_MEND, title=project.title, amount=amount), page, now, at_once=True
     )
     inbox.send_notification(
-        [old], build_message(MENDED_BY_OTHERS, title=project.title, amount=amount), page, now
+        [original_representative],
+        build_message(MENDED_BY_OTHERS, title=project.title, amount=amount),
+        page,
+        now,
     )
-    words = build_message(
+    message = build_message(
         ORDERED,
         code=project.code,
         title=project.title,
@@ -140,7 +145,7 @@ def order_mending(
         "reason": reason,
         **({"tied": tie_facts(ties, [firm])} if ties else {}),
     }
-    disclose(project, "mending", words, now, facts)
+    disclose(project, "mending", message, now, facts)
     suspend(by, project, "defect", reason, now, known_at=defect.reported_at)
     return row
 
@@ -152,9 +157,9 @@ def let_mending_lapse(by: Actor, project: Project, mending: Mending, now: dateti
         return
     journal.write_audit_entry(by, "project.lapse_mending", project.ref, now, defect=mending.defect_id)
     waiting.complete_task(project, "mend", now, mending.id)
-    words = build_message(MENDING_LAPSED, title=project.title, days=retention_queries.ASKED_WITHIN.days)
+    message = build_message(MENDING_LAPSED, title=project.title, days=retention_queries.ASKED_WITHIN.days)
     inbox.send_notification(
-        [award_queries.firm_person(mending.contractor_id)], words, f"{url(project)}/warranty", now
+        [award_queries.firm_person(mending.contractor_id)], message, f"{url(project)}/warranty", now
     )
 
 
@@ -163,7 +168,7 @@ def tell_due(by: Actor, project: Project, now: datetime) -> None:
     permit(by, "project.tell_retention", project.place_id, project.path)
     journal.write_audit_entry(by, "project.tell_retention", project.ref, now)
     for contract in queries.contracts(project.id):
-        if (left := retention_queries.left(contract, now)) > ZERO:
-            words = build_message(MAY_ASK_RETENTION, title=project.title, amount=left)
-            firm = award_queries.firm_person(contract.contractor_id)
-            inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
+        if (retention_left := retention_queries.left(contract, now)) > ZERO:
+            message = build_message(MAY_ASK_RETENTION, title=project.title, amount=retention_left)
+            representative_id = award_queries.firm_person(contract.contractor_id)
+            inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)

@@ -36,20 +36,22 @@ class Open(NamedTuple):
 
 def defects(project: Project, days: int) -> list[Open]:
     """Return a project's open defects, oldest first; `days` is the working days allowed for each repair."""
-    told: list[Defect] = [
-        one for some in project_hooks.collect_project_defects.emit(project.id) for one in some
+    reported: list[Defect] = [
+        defect for group in project_hooks.collect_project_defects.emit(project.id) for defect in group
     ]
     if project.retention_until and project.state in BEING_ACCEPTED:
-        told.append(
+        reported.append(
             Defect(project.id, _("验收被退回，要重新验收"), f"/projects/{project.code}/acceptance", None)
         )
-    in_order = sorted(told, key=lambda one: one.id)
-    return [Open(one, places.due_after(one.since, days) if one.since else None) for one in in_order]
+    in_order = sorted(reported, key=lambda defect: defect.id)
+    return [
+        Open(defect, places.due_after(defect.since, days) if defect.since else None) for defect in in_order
+    ]
 
 
 def mendings(project_id: int) -> Sequence[tuple[Mending, Contractor]]:
     """Return a project's repair orders, each with the company that carries it out."""
-    return [(r[0], r[1]) for r in db.session.execute(*_select_mendings(project_id))]
+    return [(row[0], row[1]) for row in db.session.execute(*_select_mendings(project_id))]
 
 
 @built_once
@@ -68,10 +70,10 @@ def other_firms(project_id: int) -> Sequence[Contractor]:
 
     An existing contract means that the company and its bank account are known.
     """
-    own = select(Contract.contractor_id).where(Contract.project_id == project_id)
-    others = select(Contract.contractor_id).where(Contract.project_id != project_id)
+    current_ids = select(Contract.contractor_id).where(Contract.project_id == project_id)
+    other_ids = select(Contract.contractor_id).where(Contract.project_id != project_id)
     query = select(Contractor).where(
-        Contractor.id.not_in(own), Contractor.id.in_(others), Contractor.kind != "staff"
+        Contractor.id.not_in(current_ids), Contractor.id.in_(other_ids), Contractor.kind != "staff"
     )
     return db.session.scalars(query.order_by(Contractor.name)).all()
 
@@ -94,8 +96,8 @@ def kept(contract_id: int, but: int = 0) -> Money:
         func.sum(request.amount).filter(request.kind == "mending", request.state == "released"),
     )
     row = db.session.execute(select(*sums).where(request.contract_id == contract_id, request.id != but)).one()
-    retention, asked_back, mended = (value or ZERO for value in row)
-    return retention - asked_back - mended
+    retention, asked_back, paid_for_repairs = (value or ZERO for value in row)
+    return retention - asked_back - paid_for_repairs
 
 
 def left(contract: Contract, now: datetime, but: int = 0) -> Money:
@@ -103,13 +105,13 @@ def left(contract: Contract, now: datetime, but: int = 0) -> Money:
 
     Money reserved for repair orders is deducted only from the contract in force.
     """
-    apart = ZERO if contract.ended_at else promised(contract.project_id, now)
-    return kept(contract.id, but) - apart
+    reserved = ZERO if contract.ended_at else promised(contract.project_id, now)
+    return kept(contract.id, but) - reserved
 
 
 def promised(project_id: int, now: datetime) -> Money:
     """Return the retention reserved for repair orders: pending requests plus what may still be requested."""
-    return Money.sum(one.waiting + one.to_ask for one in standings(project_id, now).values())
+    return Money.sum(status.waiting + status.to_ask for status in standings(project_id, now).values())
 
 
 class Standing(NamedTuple):
@@ -134,29 +136,33 @@ def standings(project_id: int, now: datetime) -> dict[int, Standing]:
     requests: dict[Mending, list[PaymentRequest]] = {}
     for row, request in db.session.execute(query.where(Mending.project_id == project_id)):
         requests.setdefault(row, []).extend(filter(None, [request]))
-    return {row.id: _standing(row, its, now) for row, its in requests.items()}
+    return {row.id: _standing(row, order_requests, now) for row, order_requests in requests.items()}
 
 
-def _standing(row: Mending, requests: Sequence[PaymentRequest], now: datetime) -> Standing:
+def _standing(order: Mending, requests: Sequence[PaymentRequest], now: datetime) -> Standing:
     """Compute a repair order's payment status from its payment requests.
 
     Money not requested within `ASKED_WITHIN` lapses. A timely request that is voided later may be resubmitted
     within another such period.
     """
-    until = row.at + ASKED_WITHIN
-    live = Money.sum(one.amount for one in requests if one.state not in VOID_PAYMENTS)
-    paid = Money.sum(one.amount for one in requests if one.state == "released")
+    until = order.at + ASKED_WITHIN
+    requested = Money.sum(request.amount for request in requests if request.state not in VOID_PAYMENTS)
+    paid = Money.sum(request.amount for request in requests if request.state == "released")
     if now < until:
-        return Standing(row.amount - live, live - paid, paid)
-    counted = [one for one in requests if one.state not in VOID_PAYMENTS or one.state_since >= until]
-    in_time = Money.sum(one.amount for one in counted if one.requested_at < until)
-    back = Money.sum(
-        one.amount for one in counted if one.state in VOID_PAYMENTS and now < one.state_since + ASKED_WITHIN
+        return Standing(order.amount - requested, requested - paid, paid)
+    counted = [
+        request for request in requests if request.state not in VOID_PAYMENTS or request.state_since >= until
+    ]
+    in_time = Money.sum(request.amount for request in counted if request.requested_at < until)
+    voided = Money.sum(
+        request.amount
+        for request in counted
+        if request.state in VOID_PAYMENTS and now < request.state_since + ASKED_WITHIN
     )
-    return Standing(max(min(in_time - live, back), ZERO), live - paid, paid)
+    return Standing(max(min(in_time - requested, voided), ZERO), requested - paid, paid)
 
 
 def given(project_id: int, now: datetime) -> set[int]:
     """Return the ids of the project's defects that have a repair order which has not lapsed."""
-    stands = standings(project_id, now)
-    return {row.defect_id for row, _firm in mendings(project_id) if not stands[row.id].lapsed}
+    statuses = standings(project_id, now)
+    return {row.defect_id for row, _contractor in mendings(project_id) if not statuses[row.id].lapsed}

@@ -72,14 +72,14 @@ def propose_termination(by: Actor, project: Project, reason: str, fault: str, no
     """
     permit(by, "project.propose_termination", project.place_id, project.path)
     require(MACHINE.can(project.state, "terminate"), refusals.NOT_RUNNING)
-    contract, pack = queries.contract(project.id), pack_of(project)
+    contract, ruleset = queries.contract(project.id), pack_of(project)
     require(contract is not None or fault != "contractor", settlement_rules.WITHOUT_FIRM)
-    made = hear_firm(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE)
-    due = places.due_after(made.hear_until or now, pack.appeal_council_days)
+    termination = hear_firm(by, project, contract, reason, fault, now, TO_SAY_ITS_SIDE)
+    due = places.due_after(termination.hear_until or now, ruleset.appeal_council_days)
     waiting.open_task(project, "terminate_council", "council", now, due=due)
-    words = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
-    disclose(project, "termination_proposed", words, now, {"fault": fault, "reason": reason})
-    return made
+    message = build_message(PROPOSED, code=project.code, title=project.title, reason=reason)
+    disclose(project, "termination_proposed", message, now, {"fault": fault, "reason": reason})
+    return termination
 
 
 def hear_firm(
@@ -102,7 +102,7 @@ def hear_firm(
     require(fault in settlement_rules.FAULTS, refusals.NO_SUCH_PART)
     parties.require_going_on(project)
     until = places.due_after(now, pack_of(project).answer_days) if contract else None
-    made = Termination(
+    termination = Termination(
         project_id=project.id,
         contract_id=contract.id if contract and only_contract else None,
         reason=reason,
@@ -111,39 +111,41 @@ def hear_firm(
         proposed_at=now,
         hear_until=until,
     )
-    db.session.add(made)
+    db.session.add(termination)
     db.session.flush()
     journal.write_audit_entry(by, "project.propose_termination", project.ref, now, fault=fault)
     if contract is not None and until is not None:
         waiting.open_task(project, "hear_firm", "contractor", now, due=until)
-        firm = award_queries.firm_person(contract.contractor_id)
+        representative_id = award_queries.firm_person(contract.contractor_id)
         inbox.send_notification(
-            [firm], build_message(letter, title=project.title, at=until), url(project), now
+            [representative_id], build_message(letter, title=project.title, at=until), url(project), now
         )
-    return made
+    return termination
 
 
 def say_its_side(by: Actor, project: Project, text: str, now: datetime) -> None:
     """Record and publish the contractor's response to a proposed termination or replacement."""
     permit(by, "project.say_its_side", project.place_id, project.path)
     parties.require_contractor(by, project)
-    made = queries.termination(project.id)
-    open_ = made is not None and made.closed_at is None and made.carried is None
-    made = require_found(made if open_ else None, settlement_rules.NOT_HEARING)
-    require(made.heard_at is None, settlement_rules.HEARD_ALREADY)
+    termination = queries.termination(project.id)
+    is_open = termination is not None and termination.closed_at is None and termination.carried is None
+    termination = require_found(termination if is_open else None, settlement_rules.NOT_HEARING)
+    require(termination.heard_at is None, settlement_rules.HEARD_ALREADY)
     require(text.strip(), refusals.REASON_NEEDED)
-    made.heard, made.heard_at = text, now
+    termination.heard, termination.heard_at = text, now
     db.session.flush()
     journal.write_audit_entry(by, "project.say_its_side", project.ref, now)
     waiting.complete_task(project, "hear_firm", now)
-    words = build_message(HEARD_FIRST if made.contract_id else HEARD, code=project.code, title=project.title)
-    disclose(project, "firm_heard", words, now, {"text": mark_user_text(text)})
+    message = build_message(
+        HEARD_FIRST if termination.contract_id else HEARD, code=project.code, title=project.title
+    )
+    disclose(project, "firm_heard", message, now, {"text": mark_user_text(text)})
 
 
 def termination_decided(project: Project, carried: bool, by: Actor, now: datetime) -> None:
     """Apply the council's decision on a termination: open the officer's task if carried, else close the proposal."""
-    made = _open(project)
-    made.carried, made.carried_at = carried, now
+    termination = _open(project)
+    termination.carried, termination.carried_at = carried, now
     waiting.complete_task(project, "terminate_council", now)
     waiting.complete_task(project, "hear_firm", now)
     journal.write_audit_entry(by, "project.termination_decided", project.ref, now, carried=carried)
@@ -153,12 +155,12 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
         overdue_actions.move_limits(CLOCK_ACTOR, project, now)
         _tell_to_ask(project, due, now)
         return
-    made.closed_at = now
+    termination.closed_at = now
     db.session.flush()
-    told = GOES_ON_BY_OFFICE if decided_in_office("project.terminate", [project.id], now) else GOES_ON
+    msgid = GOES_ON_BY_OFFICE if decided_in_office("project.terminate", [project.id], now) else GOES_ON
     inbox.send_notification(
-        parties.with_firm(project, made.proposed_by),
-        build_message(told, title=project.title),
+        parties.with_firm(project, termination.proposed_by),
+        build_message(msgid, title=project.title),
         url(project),
         now,
     )
@@ -168,17 +170,17 @@ def termination_decided(project: Project, carried: bool, by: Actor, now: datetim
 def _tell_to_ask(project: Project, until: datetime, now: datetime) -> None:
     """Notify the contractor to request payment for verified work by `until`; silence does not block termination."""
     contract = queries.contract(project.id)
-    if contract is not None and (left := claims.owed(contract)):
-        words = build_message(TO_ASK_BEFORE_END, title=project.title, amount=left, at=until)
-        firm = award_queries.firm_person(contract.contractor_id)
-        inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
+    if contract is not None and (owed := claims.owed(contract)):
+        message = build_message(TO_ASK_BEFORE_END, title=project.title, amount=owed, at=until)
+        representative_id = award_queries.firm_person(contract.contractor_id)
+        inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
 
 
 def _open(project: Project) -> Termination:
     """Return the project's pending termination, not counting a contractor replacement; raises `Refused` if none."""
-    made = queries.termination(project.id)
-    going = made is not None and made.closed_at is None and made.contract_id is None
-    return require_found(made if going else None, refusals.NO_MOTION)
+    termination = queries.termination(project.id)
+    is_pending = termination is not None and termination.closed_at is None and termination.contract_id is None
+    return require_found(termination if is_pending else None, refusals.NO_MOTION)
 
 
 def terminate(by: Actor, project: Project, now: datetime) -> Termination:
@@ -188,67 +190,71 @@ def terminate(by: Actor, project: Project, now: datetime) -> Termination:
     contractor was invited to claim but did not stays reserved under its contract.
     """
     permit(by, "project.terminate", project.place_id, project.path)
-    made = _open(project)
-    require(made.carried, refusals.NO_MOTION)
-    waiting_ = queries.open_payments(project.id)
-    require(waiting_ == 0, refusals.PAYMENTS_OPEN, open=waiting_)
+    termination = _open(project)
+    require(termination.carried, refusals.NO_MOTION)
+    open_count = queries.open_payments(project.id)
+    require(open_count == 0, refusals.PAYMENTS_OPEN, open=open_count)
     require_paid(project, now)
-    open_ = claims.staying_open(project, now)
-    kept = claims.kept_under_contract(project, Money.sum(open_.values()))
+    open_claims = claims.staying_open(project, now)
+    held_back = claims.kept_under_contract(project, Money.sum(open_claims.values()))
     contract = queries.contract(project.id)
-    made.reclaim = reclaim = advance_actions.unearned(contract) if contract else ZERO
+    termination.reclaim = reclaim = advance_actions.unearned(contract) if contract else ZERO
     apply_transition(project, MACHINE, "terminate", by=by, at=now)
     waiting.meet_all(project, now)
     _drop_rest(by, project, now)
-    made.confirmed_by, made.confirmed_at, made.closed_at = by.id, now, now
-    _end_what_runs(by, project, made, now)
+    termination.confirmed_by, termination.confirmed_at, termination.closed_at = by.id, now, now
+    _end_what_runs(by, project, termination, now)
     balances = ledger.balances(project.id)
-    made.remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept
+    termination.remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - held_back
     months = pack_of(project).retention_months
     project.retention_until = rules.add_months(now.astimezone(ZONE).date(), months)
     if reclaim:
-        _ask_back(project, made, reclaim, now)
+        _ask_back(project, termination, reclaim, now)
     elif contract is not None:
-        firm = award_queries.firm_person(contract.contractor_id)
+        representative_id = award_queries.firm_person(contract.contractor_id)
         inbox.send_notification(
-            [firm], build_message(WORK_ENDED, title=project.title), url(project), now, at_once=True
+            [representative_id],
+            build_message(WORK_ENDED, title=project.title),
+            url(project),
+            now,
+            at_once=True,
         )
     db.session.flush()
-    let_ask_all(project, open_, now)
-    _disclose(by, project, made, kept, now)
-    if made.fault == "contractor":
-        suspend(by, project, "terminated", made.reason, now, told=made.reason_told)
-    return made
+    let_ask_all(project, open_claims, now)
+    _disclose(by, project, termination, held_back, now)
+    if termination.fault == "contractor":
+        suspend(by, project, "terminated", termination.reason, now, told=termination.reason_told)
+    return termination
 
 
-def _disclose(by: Actor, project: Project, made: Termination, owed: Money, now: datetime) -> None:
+def _disclose(by: Actor, project: Project, termination: Termination, owed: Money, now: datetime) -> None:
     """Publish a project's termination, releasing any remaining funds in the ledger."""
-    assert made.remainder is not None and made.reclaim is not None
-    sums = {"remainder": made.remainder, "reclaim": made.reclaim}
-    words = build_message(TERMINATED, code=project.code, title=project.title, **sums)
+    assert termination.remainder is not None and termination.reclaim is not None
+    sums = {"remainder": termination.remainder, "reclaim": termination.reclaim}
+    message = build_message(TERMINATED, code=project.code, title=project.title, **sums)
     if owed:
-        words = build_message(TERMINATED_OWING, code=project.code, title=project.title, **sums, owed=owed)
+        message = build_message(TERMINATED_OWING, code=project.code, title=project.title, **sums, owed=owed)
     facts = {
-        "fault": made.fault,
+        "fault": termination.fault,
         **({"owed": owed.fen} if owed else {}),
-        "reason": made.reason_told,
-        "reclaim": made.reclaim.fen,
-        "remainder": made.remainder.fen,
+        "reason": termination.reason_told,
+        "reclaim": termination.reclaim.fen,
+        "remainder": termination.remainder.fen,
     }
-    if made.remainder:
-        funds.terminate(by, project.subject, words, facts, now, owed)
+    if termination.remainder:
+        funds.terminate(by, project.subject, message, facts, now, owed)
     else:
-        disclose(project, "terminated", words, now, facts)
+        disclose(project, "terminated", message, now, facts)
 
 
-def _ask_back(project: Project, made: Termination, reclaim: Money, now: datetime) -> None:
+def _ask_back(project: Project, termination: Termination, reclaim: Money, now: datetime) -> None:
     """Set the deadline for repaying the unearned advance, open the task and notify the contractor."""
-    made.reclaim_due_at = now + timedelta(days=pack_of(project).pay_days)
-    waiting.open_task(project, "reclaim", "contractor", now, due=made.reclaim_due_at)
+    termination.reclaim_due_at = now + timedelta(days=pack_of(project).pay_days)
+    waiting.open_task(project, "reclaim", "contractor", now, due=termination.reclaim_due_at)
     contract = require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
-    firm = award_queries.firm_person(contract.contractor_id)
-    words = build_message(TO_PAY_BACK, title=project.title, amount=reclaim, at=made.reclaim_due_at)
-    inbox.send_notification([firm], words, url(project), now)
+    representative_id = award_queries.firm_person(contract.contractor_id)
+    message = build_message(TO_PAY_BACK, title=project.title, amount=reclaim, at=termination.reclaim_due_at)
+    inbox.send_notification([representative_id], message, url(project), now)
 
 
 def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
@@ -261,10 +267,10 @@ def _drop_rest(by: Actor, project: Project, now: datetime) -> None:
             apply_transition(milestone, MILESTONE, "drop", by=by, at=now)
 
 
-def _end_what_runs(by: Actor, project: Project, made: Termination, now: datetime) -> None:
+def _end_what_runs(by: Actor, project: Project, termination: Termination, now: datetime) -> None:
     """Close the open pause as of the termination date and let any open variation lapse."""
-    assert made.confirmed_by is not None and made.confirmed_at is not None
-    pause_actions.close(project, made.confirmed_by, made.reason, made.confirmed_at)
+    assert termination.confirmed_by is not None and termination.confirmed_at is not None
+    pause_actions.close(project, termination.confirmed_by, termination.reason, termination.confirmed_at)
     if variation := queries.open_variation(project.id):
         variation_actions.lapse(by, project, variation, "terminated", now)
 
@@ -273,23 +279,23 @@ def clear_up(by: Actor, project: Project, now: datetime) -> None:
     """Close the tasks, pause and variation that an earlier release left open in a terminated project."""
     permit(by, "project.clear_up", project.place_id, project.path)
     journal.write_audit_entry(by, "project.clear_up", project.ref, now)
-    for what in waiting.OF_RUNNING:
-        waiting.complete_task(project, what, now)
+    for task in waiting.OF_RUNNING:
+        waiting.complete_task(project, task, now)
     _end_what_runs(by, project, require_found(queries.termination(project.id), refusals.NO_MOTION), now)
 
 
 def record_reclaim(by: Actor, project: Project, now: datetime) -> None:
     """Record that the contractor repaid the unearned advance after termination; it returns to the budget."""
     permit(by, "project.record_reclaim", project.place_id, project.path)
-    made = require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
-    require(made.reclaim and made.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)
-    assert made.reclaim is not None
+    termination = require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM)
+    require(termination.reclaim and termination.reclaimed_at is None, refusals.NOTHING_TO_RECLAIM)
+    assert termination.reclaim is not None
     contract = parties.contract_in_force(project)
     require_untied(by.id, contract.contractor_id, now)
     advance_actions.require_no_reversal(contract)
-    made.reclaimed_at = now
+    termination.reclaimed_at = now
     db.session.flush()
     waiting.complete_task(project, "reclaim", now)
-    words = build_message(RECLAIMED, code=project.code, title=project.title, amount=made.reclaim)
+    message = build_message(RECLAIMED, code=project.code, title=project.title, amount=termination.reclaim)
     facts = {"contract": len(queries.contracts(project.id))}
-    funds.reclaim(by, project.subject, made.reclaim, words, now, facts)
+    funds.reclaim(by, project.subject, termination.reclaim, message, now, facts)

@@ -43,21 +43,21 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("project.settle")
 def settle(code: str) -> Any:
     """Show and handle the form with which finance closes a project's final account."""
-    whole, form = page_queries.load_project_page(code), settlement_forms.Settle()
-    if whole.project.purchase:
+    page, form = page_queries.load_project_page(code), settlement_forms.Settle()
+    if page.project.purchase:
         return redirect(url_for("projects.settle_purchase", code=code), 303)
-    account, draft = account_of(whole, now()), settlement_queries.draft(whole.project.id)
+    account, draft = account_of(page, now()), settlement_queries.draft(page.project.id)
     return handle_project_form(
-        whole.project,
+        page.project,
         "project.settle",
         form,
-        lambda at: settlement_actions.settle(get_actor(), whole.project, form.text.data or "", at),
+        lambda at: settlement_actions.settle(get_actor(), page.project, form.text.data or "", at),
         title=_("办理决算"),
         step="settle",
         template="execution/settle.html",
-        whole=whole,
+        whole=page,
         sums=account,
-        conditions=standing(whole.project, account, draft, now()),
+        conditions=standing(page.project, account, draft, now()),
     )
 
 
@@ -85,22 +85,22 @@ def propose_termination(code: str) -> Any:
 def say_its_side(code: str) -> Any:
     """Show and handle the contractor's response to a proposed termination or replacement."""
     project, form = queries.project(code), settlement_forms.Side()
-    ending = queries.termination(project.id)
+    termination = queries.termination(project.id)
     return handle_project_form(
         project,
         "project.say_its_side",
         form,
         as_shown(
-            ending,
+            termination,
             lambda: queries.termination(project.id),
             lambda at: termination_actions.say_its_side(get_actor(), project, form.text.data or "", at),
         ),
         title=_("说明情况"),
         step="terminate",
         lede=_("有人提请更换承接单位。您的说明和提请的理由一起交给财务，由它决定；已经核实的工作照付。")
-        if ending and ending.contract_id
+        if termination and termination.contract_id
         else _("有人提请终止这个项目。您的说明和提请的理由一起交给议事会。"),
-        ending=ending,
+        ending=termination,
         faults=settlement_rules.FAULTS,
         template="execution/ending.html",
         label=_("提交并公开"),
@@ -131,14 +131,14 @@ def propose_replacement(code: str) -> Any:
 def replace(code: str) -> Any:
     """Show and handle the form in which finance approves or rejects replacing the contractor."""
     project, form = queries.project(code), settlement_forms.DecideReplacement()
-    ending = queries.termination(project.id)
-    record_version(_with_its_side(ending))
+    termination = queries.termination(project.id)
+    record_version(_with_its_side(termination))
     lede = _("街道专员提请更换。更换以后，已核实的工作照付，余下的钱和工作交给重新选出的单位。")
     if not MACHINE.can(project.state, "replace"):
         lede = _("街道专员提请更换，但工作已经做完、正在验收，不能再换。决定不更换以后，验收继续。")
         form.replace.choices = [SelectChoice("no", _("不更换：合同继续"))]
 
-    def do(at: datetime) -> None:
+    def decide_replacement(at: datetime) -> None:
         """Replace or keep the contractor, unless the proposal changed after the page was loaded."""
         require_unchanged(_with_its_side(queries.termination(project.id)))
         if form.replace.data == "yes":
@@ -150,22 +150,22 @@ def replace(code: str) -> Any:
         project,
         "project.replace",
         form,
-        do,
+        decide_replacement,
         title=_("要不要更换承接单位"),
-        step="" if parties.is_being_replaced(ending) else "replace",
+        step="" if parties.is_being_replaced(termination) else "replace",
         template="execution/ending.html",
-        ending=ending,
+        ending=termination,
         faults=settlement_rules.FAULTS,
         lede=lede,
         label=_("决定并公开"),
     )
 
 
-def _with_its_side(ending: Termination | None) -> str:
+def _with_its_side(termination: Termination | None) -> str:
     """Return a version string for detecting a stale form: the termination proposal's id and whether the contractor
     has responded; "" if there is none.
     """
-    return f"{ending.id} {ending.heard_at is not None}" if ending else ""
+    return f"{termination.id} {termination.heard_at is not None}" if termination else ""
 
 
 @bp.route("/projects/<code>/terminate", methods=["GET", "POST"])
@@ -192,19 +192,19 @@ def record_reclaim(code: str) -> Any:
     project, form = queries.project(code), settlement_forms.Reclaimed()
     owed = _advances_owed(project)
     record_version(str(list(owed)))
-    form.contract.choices = [SelectChoice(key, words) for key, words in owed.items()]
+    form.contract.choices = [SelectChoice(key, label) for key, label in owed.items()]
     lede = _("款项到账后登记，立即退回出钱的各方并公开。")
     if len(owed) < 2:
         del form.contract
     if len(owed) == 1:
         lede = _("%(advance)s到账后登记，立即退回出钱的各方并公开。", advance=next(iter(owed.values())))
 
-    def do(at: datetime) -> None:
+    def record_repayment(at: datetime) -> None:
         """Record the repayment of an advance, unless the advances owed changed after the page was loaded."""
         require_unchanged(str(list(_advances_owed(project))))
-        which = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
-        if payment_queries.advance_owed(project.id, which):
-            advance_actions.record_advance(get_actor(), project, at, which)
+        contract_id = form.contract.data if len(owed) > 1 else next(iter(owed), 0)
+        if payment_queries.advance_owed(project.id, contract_id):
+            advance_actions.record_advance(get_actor(), project, at, contract_id)
         else:
             termination_actions.record_reclaim(get_actor(), project, at)
 
@@ -212,7 +212,7 @@ def record_reclaim(code: str) -> Any:
         project,
         "project.record_reclaim",
         form,
-        do,
+        record_repayment,
         title=_("登记收回的预付款"),
         states=() if owed else ("terminated",),
         lede=_("%(lede)s银行把原来那笔付款退回来的，不在这里登记，请冲回那笔付款。", lede=lede),
@@ -223,11 +223,14 @@ def record_reclaim(code: str) -> Any:
 def _advances_owed(project: Project) -> dict[int, str]:
     """Return a description of each advance still to be repaid, keyed by contract id."""
     owed = {}
-    for one in queries.contracts(project.id):
-        if amount := advance_actions.owed_back(project, one):
-            firm = db.session.get_one(Contractor, one.contractor_id).name
-            owed[one.id] = _(
-                "%(firm)s的%(amount)s（合同%(number)s）", firm=firm, amount=amount, number=one.number
+    for contract in queries.contracts(project.id):
+        if amount := advance_actions.owed_back(project, contract):
+            contractor_name = db.session.get_one(Contractor, contract.contractor_id).name
+            owed[contract.id] = _(
+                "%(firm)s的%(amount)s（合同%(number)s）",
+                firm=contractor_name,
+                amount=amount,
+                number=contract.number,
             )
     return owed
 
@@ -236,20 +239,20 @@ def _advances_owed(project: Project) -> dict[int, str]:
 @allow("project.read")
 def warranty(code: str) -> Any:
     """Show a project's warranty page: end date, open defects, repair orders and the retention."""
-    whole, by = page_queries.load_project_page(code), get_actor_or_none()
-    project, pack = whole.project, pack_of(whole.project)
-    mendings = retention_queries.mendings(project.id)
-    stands = retention_queries.standings(project.id, now()) if mendings else {}
+    page, by = page_queries.load_project_page(code), get_actor_or_none()
+    project, ruleset = page.project, pack_of(page.project)
+    repairs = retention_queries.mendings(project.id)
+    statuses = retention_queries.standings(project.id, now()) if repairs else {}
     return render_template(
         "execution/warranty.html",
-        whole=whole,
+        whole=page,
         project=project,
-        pack=pack,
+        pack=ruleset,
         today=now().astimezone(ZONE).date(),
-        defects=retention_queries.defects(project, pack.defect_days),
-        mendings=mendings,
-        stands=stands,
-        given={row.defect_id: firm.name for row, firm in mendings if not stands[row.id].lapsed},
+        defects=retention_queries.defects(project, ruleset.defect_days),
+        mendings=repairs,
+        stands=statuses,
+        given={row.defect_id: contractor.name for row, contractor in repairs if not statuses[row.id].lapsed},
         may=lambda name: may(by, name, project.place_id, project.path),
     )
 
@@ -259,23 +262,33 @@ def warranty(code: str) -> Any:
 def order_mending(code: str) -> Any:
     """Show and handle the form for ordering another company to repair an overdue defect."""
     project, form = queries.project(code), settlement_forms.Mend()
-    open_ = retention_queries.defects(project, pack_of(project).defect_days)
-    apart = asked_queries.proposers(project)
-    firms = [firm for firm in retention_queries.other_firms(project.id) if firm.person_id not in apart]
-    form.defect.choices = [SelectChoice(one.defect.id, one.defect.title) for one in open_ if one.mend_until]
-    form.firm.choices = [SelectChoice(firm.id, firm.name) for firm in firms]
+    open_defects = retention_queries.defects(project, pack_of(project).defect_days)
+    proposer_ids = asked_queries.proposers(project)
+    contractors = [
+        contractor
+        for contractor in retention_queries.other_firms(project.id)
+        if contractor.person_id not in proposer_ids
+    ]
+    form.defect.choices = [
+        SelectChoice(open_defect.defect.id, open_defect.defect.title)
+        for open_defect in open_defects
+        if open_defect.mend_until
+    ]
+    form.firm.choices = [SelectChoice(contractor.id, contractor.name) for contractor in contractors]
 
-    def do(at: Any) -> None:
+    def order_repair(at: Any) -> None:
         """Order the repair of the defect from the selected contractor."""
-        firm = next(firm for firm in firms if firm.id == form.firm.data)
+        contractor = next(contractor for contractor in contractors if contractor.id == form.firm.data)
         amount, reason = form.amount.data or ZERO, form.reason.data or ""
-        retention_actions.order_mending(get_actor(), project, form.defect.data, firm, amount, reason, at)
+        retention_actions.order_mending(
+            get_actor(), project, form.defect.data, contractor, amount, reason, at
+        )
 
     return handle_project_form(
         project,
         "project.order_mending",
         form,
-        do,
+        order_repair,
         title=_("交给别的单位代修"),
         lede=_("承接单位过了期限还没修好的，可以代修，费用从质保金支付；剩下的质保期满后照样退还。"),
         label=_("决定代修并公开"),

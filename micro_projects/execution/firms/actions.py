@@ -24,21 +24,25 @@ def register_contractor(by: Actor, said: Said, now: datetime) -> Contractor:
 
     Raises `Refused` if the credit code is invalid or taken, or is changed after the company has quoted.
     """
-    office = require_found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
+    office = require_found(
+        next((holding for holding in by.holdings if holding.role == "contractor"), None), NOT_ALLOWED
+    )
     permit(by, "project.register_contractor", office.place_id, office.path)
-    firm = award_queries.contractor_of(by.id)
-    unchanged = firm is not None and firm.credit_code == said.credit_code
-    require(firm is None or firm.kind != "staff", NOT_ALLOWED)
+    contractor = award_queries.contractor_of(by.id)
+    unchanged = contractor is not None and contractor.credit_code == said.credit_code
+    require(contractor is None or contractor.kind != "staff", NOT_ALLOWED)
     require(unchanged or firm_rules.is_credit_code(said.credit_code), refusals.WRONG_CREDIT_CODE)
-    taken = db.session.scalar(select(Contractor.person_id).where(Contractor.credit_code == said.credit_code))
-    require(taken in (None, by.id), refusals.CODE_TAKEN)
-    if firm is None:
-        firm = Contractor(person_id=by.id, registered_at=now)
-    elif firm.credit_code != said.credit_code:
-        require(not firm_queries.has_quoted(firm.id), refusals.CODE_FIXED)
-    store_details(firm, said, now)
-    journal.write_audit_entry(by, "project.register_contractor", None, now, contractor=firm.id)
-    return firm
+    code_owner_id = db.session.scalar(
+        select(Contractor.person_id).where(Contractor.credit_code == said.credit_code)
+    )
+    require(code_owner_id in (None, by.id), refusals.CODE_TAKEN)
+    if contractor is None:
+        contractor = Contractor(person_id=by.id, registered_at=now)
+    elif contractor.credit_code != said.credit_code:
+        require(not firm_queries.has_quoted(contractor.id), refusals.CODE_FIXED)
+    store_details(contractor, said, now)
+    journal.write_audit_entry(by, "project.register_contractor", None, now, contractor=contractor.id)
+    return contractor
 
 
 def store_details(firm: Contractor, said: Said, now: datetime) -> None:
@@ -55,25 +59,35 @@ def store_details(firm: Contractor, said: Said, now: datetime) -> None:
 
 def mark_missing(now: datetime) -> None:
     """Add the hashes used to detect related companies to contractors registered before those existed."""
-    marked = select(FirmMark.contractor_id)
-    for firm in db.session.scalars(
-        select(Contractor).where(Contractor.id.not_in(marked), Contractor.kind != "staff")
+    hashed_ids = select(FirmMark.contractor_id)
+    for contractor in db.session.scalars(
+        select(Contractor).where(Contractor.id.not_in(hashed_ids), Contractor.kind != "staff")
     ):
-        _mark(firm, Said(firm.name, firm.credit_code, firm.address, firm.phone, firm.owner), now)
+        _mark(
+            contractor,
+            Said(
+                contractor.name,
+                contractor.credit_code,
+                contractor.address,
+                contractor.phone,
+                contractor.owner,
+            ),
+            now,
+        )
 
 
-def _mark(firm: Contractor, said: Said, now: datetime) -> None:
+def _mark(contractor: Contractor, registration: Said, now: datetime) -> None:
     """Update a contractor's hashed names, phone and address; former values are end-dated and still compared."""
-    wanted = {(kind, alike.mark(kind, value)) for kind, value in said.marked()}
-    running = db.session.scalars(
-        select(FirmMark).where(FirmMark.contractor_id == firm.id, FirmMark.until.is_(None))
+    wanted = {(kind, alike.mark(kind, value)) for kind, value in registration.marked()}
+    current = db.session.scalars(
+        select(FirmMark).where(FirmMark.contractor_id == contractor.id, FirmMark.until.is_(None))
     ).all()
-    for row in running:
+    for row in current:
         if (row.kind, row.mark) not in wanted:
             row.until = now
-    known = {(row.kind, row.mark) for row in running}
+    existing = {(row.kind, row.mark) for row in current}
     db.session.add_all(
-        FirmMark(contractor_id=firm.id, kind=kind, mark=mark, since=now, until=None)
-        for kind, mark in sorted(wanted - known)
+        FirmMark(contractor_id=contractor.id, kind=kind, mark=mark, since=now, until=None)
+        for kind, mark in sorted(wanted - existing)
     )
     db.session.flush()

@@ -78,12 +78,12 @@ def suspension(
 
     A voided one counts only if it was voided at or after `known_at`, when the fact was already known.
     """
-    stands = Suspension.state != inline_literal("void")
+    not_void = Suspension.state != inline_literal("void")
     query = select(Suspension).where(
         Suspension.project_id == project_id,
         Suspension.contractor_id == contractor_id,
         Suspension.ground == ground,
-        stands if known_at is None else stands | (Suspension.state_since >= known_at),
+        not_void if known_at is None else not_void | (Suspension.state_since >= known_at),
     )
     return db.session.scalar(query.limit(1))
 
@@ -165,8 +165,11 @@ def office_for(by: Actor, firm: Contractor) -> Holding | None:
     Its area must contain one of the contractor's projects; any area qualifies if there are none.
     """
     paths = [project.path for project in works_in(firm.id)]
-    offices = (h for h in by.holdings if h.role == "officer")
-    return next((h for h in offices if not paths or any(path.startswith(h.path) for path in paths)), None)
+    offices = (holding for holding in by.holdings if holding.role == "officer")
+    return next(
+        (holding for holding in offices if not paths or any(path.startswith(holding.path) for path in paths)),
+        None,
+    )
 
 
 def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
@@ -185,10 +188,10 @@ def compared_in(contractor_id: int) -> Sequence[tuple[Project, Procurement]]:
 def works_in(contractor_id: int) -> Sequence[Project]:
     """Return the projects in which the contractor has a current award, a contract without one or a repair order."""
     won = select(Award.project_id).where(Award.contractor_id == contractor_id, Award.cancelled_at.is_(None))
-    mends = select(Mending.project_id).where(Mending.contractor_id == contractor_id)
+    repairs = select(Mending.project_id).where(Mending.contractor_id == contractor_id)
     direct = select(Contract.project_id).where(
         Contract.contractor_id == contractor_id, Contract.award_id.is_(None)
     )
     return db.session.scalars(
-        select(Project).where(Project.id.in_(won.union(mends, direct))).order_by(Project.id)
+        select(Project).where(Project.id.in_(won.union(repairs, direct))).order_by(Project.id)
     ).all()

@@ -72,8 +72,8 @@ def _records(contractor_ids: Sequence[int]) -> Executable:
 
 def defects(contractor_id: int) -> tuple[int, int, int]:
     """Return a contractor's warranty defect counts: reported, repaired in time, and late."""
-    counted: tuple[int, int, int] = project_hooks.count_contractor_defects(contractor_id)
-    return counted
+    counts: tuple[int, int, int] = project_hooks.count_contractor_defects(contractor_id)
+    return counts
 
 
 def _of(query: Select[Any]) -> Any:
@@ -123,16 +123,16 @@ def _findings() -> Any:
     """Return a subquery counting the contractor's defects through an oversight hook, or 0 without the hook."""
     if not project_hooks.select_defect_count.is_implemented():
         return literal(0)
-    counted = project_hooks.select_defect_count(Contract.project_id, _during)
-    return _of(select(func.sum(counted)).select_from(Contract))
+    defect_count = project_hooks.select_defect_count(Contract.project_id, _during)
+    return _of(select(func.sum(defect_count)).select_from(Contract))
 
 
-def _record(*counted: Any) -> Record:
+def _record(*counts: Any) -> Record:
     """Build a contractor's performance record from one row of counts, treating NULL as zero."""
-    *numbers, penalty, terminated = counted
+    *numbers, penalty, terminated = counts
     fen = penalty.fen if isinstance(penalty, Money) else int(penalty or 0)
     contracts, replaced, steps, late, returned, failed, findings, answers, solved = (
-        int(n or 0) for n in numbers
+        int(number or 0) for number in numbers
     )
     return Record(
         contracts, replaced, steps, late, returned, failed, findings, answers, solved, Money(fen), terminated

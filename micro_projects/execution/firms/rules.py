@@ -19,7 +19,7 @@ STAFF_PREFIX, LOCAL_PREFIX = "STAFF-", "LOCAL-"
 
 def check_sign(first: str) -> str:
     """Compute a credit code's check character from its first 17; the weights are powers of 3 modulo 31."""
-    total = sum(_SIGNS.index(sign) * pow(3, place, 31) for place, sign in enumerate(first))
+    total = sum(_SIGNS.index(char) * pow(3, position, 31) for position, char in enumerate(first))
     return _SIGNS[-total % 31]
 
 

@@ -101,9 +101,11 @@ def propose(by: Actor, firm: Contractor, login: str, reason: str, now: datetime)
         [firm.person_id], build_message(NAMED, firm=firm.name, reason=reason), _page(firm), now, at_once=True
     )
     if tie_queries.whole_finance_tied(office.path, firm.id, now, aside=(by.id, new_id)):
-        told = {one.person_id for one in people.holders(office.path, now, ("finance", "officer", "admin"))}
+        recipients = {
+            holder.person_id for holder in people.holders(office.path, now, ("finance", "officer", "admin"))
+        }
         inbox.send_notification(
-            told, build_message(ALL_APART, firm=firm.name), _page(firm), now, at_once=True
+            recipients, build_message(ALL_APART, firm=firm.name), _page(firm), now, at_once=True
         )
     return change
 
@@ -125,19 +127,19 @@ def confirm(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     firm.person_id = change.new_id
     db.session.flush()
     journal.write_audit_entry(by, "project.confirm_speaker", None, now, **_noted(change))
-    words = build_message(CHANGED, firm=firm.name)
+    message = build_message(CHANGED, firm=firm.name)
     inbox.send_notification(
         [change.old_id], build_message(NO_LONGER, firm=firm.name, reason=change.reason), _page(firm), now
     )
     inbox.send_notification([change.new_id], build_message(FROM_NOW, firm=firm.name), "/contractor", now)
-    inbox.send_notification([change.proposed_by], words, _page(firm), now)
+    inbox.send_notification([change.proposed_by], message, _page(firm), now)
     facts = {
         "contractor": {"credit_code": firm.credit_code, "name": firm.name},
         "reason": mark_user_text(change.reason),
         "tied": _compared_anew(firm, now),
     }
     disclose(
-        "project.speaker_changed", words, place_id=change.place_id, path=change.path, at=now, facts=facts
+        "project.speaker_changed", message, place_id=change.place_id, path=change.path, at=now, facts=facts
     )
 
 
@@ -149,42 +151,42 @@ def decline(by: Actor, firm: Contractor, change_id: int, now: datetime) -> None:
     change.confirmed, change.decided_by, change.decided_at = False, by.id, now
     db.session.flush()
     journal.write_audit_entry(by, "project.decline_speaker", None, now, **_noted(change))
-    told = sorted({change.old_id, change.proposed_by} - {by.id})
-    inbox.send_notification(told, build_message(DECLINED, firm=firm.name), _page(firm), now)
+    recipients = sorted({change.old_id, change.proposed_by} - {by.id})
+    inbox.send_notification(recipients, build_message(DECLINED, firm=firm.name), _page(firm), now)
 
 
-def _open(firm: Contractor, change_id: int) -> SpeakerChange:
+def _open(contractor: Contractor, change_id: int) -> SpeakerChange:
     """Return the pending change of representative; raise `Refused` unless its id is `change_id`."""
-    change = require_found(firm_queries.open_change(firm.id), NOBODY_NAMED)
+    change = require_found(firm_queries.open_change(contractor.id), NOBODY_NAMED)
     require(change.id == change_id, NOBODY_NAMED)
     return change
 
 
-def _require_fit(by: Actor, firm: Contractor, new_id: int, now: datetime) -> None:
+def _require_fit(by: Actor, contractor: Contractor, new_id: int, now: datetime) -> None:
     """Raise `Refused` if `by` has a conflict of interest or the new representative is ineligible.
 
     Checked at both proposal and confirmation, which may be days apart.
     """
-    require(by.id != new_id and not tie_queries.is_tied(by.id, firm.id, now), NOT_APART)
-    new = people.actor(new_id, now)
-    require(new is not None and "contractor" in new.roles, NOT_A_CONTRACTOR)
+    require(by.id != new_id and not tie_queries.is_tied(by.id, contractor.id, now), NOT_APART)
+    candidate = people.actor(new_id, now)
+    require(candidate is not None and "contractor" in candidate.roles, NOT_A_CONTRACTOR)
     require(award_queries.contractor_of(new_id) is None, SPEAKS_ALREADY)
-    for project in firm_queries.works_in(firm.id):
-        with_part = asked_queries.proposers(project) | parties.supervisors(project)
-        require(new_id not in with_part, HAS_A_PART, title=project.title)
+    for project in firm_queries.works_in(contractor.id):
+        involved = asked_queries.proposers(project) | parties.supervisors(project)
+        require(new_id not in involved, HAS_A_PART, title=project.title)
 
 
-def _compared_anew(firm: Contractor, now: datetime) -> list[dict[str, Any]]:
+def _compared_anew(contractor: Contractor, now: datetime) -> list[dict[str, Any]]:
     """Recompute and store the contractor's conflicts of interest in its projects; return them as log facts.
 
     People with a conflict may not award, inspect or pay.
     """
     ties = []
-    for project, invitation in firm_queries.compared_in(firm.id):
+    for project, invitation in firm_queries.compared_in(contractor.id):
         ties += note_ties(
-            project, invitation, [one for _, one in award_queries.quotations(invitation.id)], now
+            project, invitation, [bidder for _, bidder in award_queries.quotations(invitation.id)], now
         )
-    return tie_facts(list(dict.fromkeys(ties)), [firm])
+    return tie_facts(list(dict.fromkeys(ties)), [contractor])
 
 
 def _noted(change: SpeakerChange) -> dict[str, Any]:
@@ -192,6 +194,6 @@ def _noted(change: SpeakerChange) -> dict[str, Any]:
     return {"contractor": change.contractor_id, "person": change.new_id, "place": change.place_id}
 
 
-def _page(firm: Contractor) -> str:
+def _page(contractor: Contractor) -> str:
     """Return the URL path of the contractor's page."""
-    return f"/contractors/{firm.credit_code}"
+    return f"/contractors/{contractor.credit_code}"

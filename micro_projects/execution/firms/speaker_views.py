@@ -28,27 +28,29 @@ from micro_projects.web.transactions import begin_write
 @allow("project.read_speaker")
 def speaker(credit_code: str) -> Any:
     """Show a contractor's representative and any pending change, and handle an officer's proposal."""
-    firm, form, by = award_queries.contractor(credit_code), NameSpeaker(), get_actor()
+    contractor, form, by = award_queries.contractor(credit_code), NameSpeaker(), get_actor()
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the page for changing a contractor's representative, with the actions the user may take."""
-        change = firm_queries.open_change(firm.id)
-        elsewhere = "officer" in by.roles and not change and firm_queries.office_for(by, firm) is None
-        tied = tie_queries.is_tied(by.id, firm.id, now())
-        aside = tied or (change is not None and by.id == change.new_id)
+        change = firm_queries.open_change(contractor.id)
+        elsewhere = "officer" in by.roles and not change and firm_queries.office_for(by, contractor) is None
+        tied = tie_queries.is_tied(by.id, contractor.id, now())
+        has_conflict = tied or (change is not None and by.id == change.new_id)
         return render_template(
             "execution/speaker.html",
-            firm=firm,
+            firm=contractor,
             form=form,
             change=change,
-            names=people.names([firm.person_id, *([change.new_id, change.proposed_by] if change else [])]),
-            proposes="officer" in by.roles and not elsewhere and not aside,
-            aside=translate_refusal(speaker_actions.NOT_APART, {}) if aside else (),
+            names=people.names(
+                [contractor.person_id, *([change.new_id, change.proposed_by] if change else [])]
+            ),
+            proposes="officer" in by.roles and not elsewhere and not has_conflict,
+            aside=translate_refusal(speaker_actions.NOT_APART, {}) if has_conflict else (),
             elsewhere=elsewhere,
             activation=read_secret(request.path, now()),
-            has_no_account=lambda: find_inviting_area(firm) is not None,
+            has_no_account=lambda: find_inviting_area(contractor) is not None,
             confirms=change
-            and not aside
+            and not has_conflict
             and by.id != change.proposed_by
             and may(by, "project.confirm_speaker", change.place_id, change.path),
             declines=change
@@ -59,8 +61,10 @@ def speaker(credit_code: str) -> Any:
 
     return handle_form(
         form,
-        lambda at: speaker_actions.propose(by, firm, form.account.data or "", form.reason.data or "", at),
-        page,
+        lambda at: speaker_actions.propose(
+            by, contractor, form.account.data or "", form.reason.data or "", at
+        ),
+        render_page,
         url_for("projects.speaker", credit_code=credit_code),
     )
 

@@ -53,9 +53,9 @@ def suspend(
     contract = queries.newest_contract(project.id)
     if contract is None or firm_queries.suspension(project.id, contract.contractor_id, ground, known_at):
         return None
-    firm = db.session.get_one(Contractor, contract.contractor_id)
-    made = Suspension(
-        contractor_id=firm.id,
+    contractor = db.session.get_one(Contractor, contract.contractor_id)
+    suspension = Suspension(
+        contractor_id=contractor.id,
         project_id=project.id,
         ground=ground,
         text=text,
@@ -64,38 +64,41 @@ def suspend(
         state=SUSPENSION.start,
         state_since=now,
     )
-    made.notice_id = _post(by, project, firm, made, told or text, now).id
-    db.session.add(made)
+    suspension.notice_id = _post(by, project, contractor, suspension, told or text, now).id
+    db.session.add(suspension)
     db.session.flush()
-    return made
+    return suspension
 
 
 def _post(
     by: Actor,
     project: Project,
-    firm: Contractor,
-    made: Suspension,
+    contractor: Contractor,
+    suspension: Suspension,
     text: str,
     now: datetime,
     corrects: Notice | None = None,
 ) -> Notice:
     """Post and return notice E7 of a contractor's proposed suspension, optionally correcting an earlier one."""
     months = pack_of(project).suspension_months
-    words = build_message(
+    message = build_message(
         NOTICED,
-        firm=firm.name,
+        firm=contractor.name,
         code=project.code,
         title=project.title,
-        ground=GROUNDS[made.ground],
+        ground=GROUNDS[suspension.ground],
         months=months,
     )
-    facts = {**_facts(firm, made), "months": months, "text": mark_user_text(text)}
-    return post(by, "E7", project, words, facts, now, corrects)
+    facts = {**_facts(contractor, suspension), "months": months, "text": mark_user_text(text)}
+    return post(by, "E7", project, message, facts, now, corrects)
 
 
-def _facts(firm: Contractor, made: Suspension) -> dict[str, Any]:
+def _facts(contractor: Contractor, suspension: Suspension) -> dict[str, Any]:
     """Return the public log facts naming the contractor and the ground for suspension."""
-    return {"contractor": {"credit_code": firm.credit_code, "name": firm.name}, "ground": made.ground}
+    return {
+        "contractor": {"credit_code": contractor.credit_code, "name": contractor.name},
+        "ground": suspension.ground,
+    }
 
 
 def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
@@ -103,13 +106,19 @@ def suspension_stands(project: Project, by: Actor, now: datetime) -> None:
     taken effect.
     """
     permit(by, "project.impose_suspension", project.place_id, project.path)
-    for made, firm in firm_queries.to_impose(project.id):
+    for suspension, contractor in firm_queries.to_impose(project.id):
         until = rules.add_months(now.astimezone(ZONE).date(), pack_of(project).suspension_months)
-        made.begins_at, made.ends_at = now, midnight(until, ZONE)
-        _move(made, "impose", by, now)
-        words = build_message(IMPOSED, firm=firm.name, until=made.ends_at, ground=GROUNDS[made.ground])
+        suspension.begins_at, suspension.ends_at = now, midnight(until, ZONE)
+        _move(suspension, "impose", by, now)
+        message = build_message(
+            IMPOSED, firm=contractor.name, until=suspension.ends_at, ground=GROUNDS[suspension.ground]
+        )
         disclose(
-            project, "firm_suspended", words, now, {**_facts(firm, made), "ends_at": made.ends_at.isoformat()}
+            project,
+            "firm_suspended",
+            message,
+            now,
+            {**_facts(contractor, suspension), "ends_at": suspension.ends_at.isoformat()},
         )
 
 
@@ -118,19 +127,21 @@ def suspension_upheld(by: Actor, project: Project, outcome: str, notice: Notice,
     correction, any other voids the suspension.
     """
     notice = as_corrected(notice, project)
-    made = firm_queries.of_notice(notice.id)
-    if made is None or made.state != "noticed":
+    suspension = firm_queries.of_notice(notice.id)
+    if suspension is None or suspension.state != "noticed":
         return
-    firm = db.session.get_one(Contractor, made.contractor_id)
+    contractor = db.session.get_one(Contractor, suspension.contractor_id)
     if outcome == "fact":
-        made.notice_id = _post(by, project, firm, made, made.text_told, now, notice).id
+        suspension.notice_id = _post(
+            by, project, contractor, suspension, suspension.text_told, now, notice
+        ).id
         db.session.flush()
         return
-    _move(made, "void", by, now)
-    facts = {**_facts(firm, made), "outcome": outcome}
-    disclose(project, "suspension_void", build_message(VOID, firm=firm.name), now, facts)
+    _move(suspension, "void", by, now)
+    facts = {**_facts(contractor, suspension), "outcome": outcome}
+    disclose(project, "suspension_void", build_message(VOID, firm=contractor.name), now, facts)
 
 
-def _move(made: Suspension, act: str, by: Actor, now: datetime) -> None:
+def _move(suspension: Suspension, act: str, by: Actor, now: datetime) -> None:
     """Apply the state transition `act` (`impose` or `void`) to a contractor's suspension from quoting."""
-    apply_transition(made, SUSPENSION, act, by=by, at=now, contractor=made.contractor_id)
+    apply_transition(suspension, SUSPENSION, act, by=by, at=now, contractor=suspension.contractor_id)

@@ -27,13 +27,13 @@ from micro_projects.web.form_handling import handle_form
 @allow("project.register_contractor")
 def register_contractor() -> Any:
     """Show and handle the form in which a contractor registers or updates its company."""
-    firm = award_queries.contractor_of(get_actor().id)
-    form = RegisterContractor(data=firm_queries.known(firm) if firm else None)
+    company = award_queries.contractor_of(get_actor().id)
+    form = RegisterContractor(data=firm_queries.known(company) if company else None)
     return handle_form(
         form,
         lambda at: firm_actions.register_contractor(get_actor(), form.said(), at),
         lambda refused: render_template(
-            "execution/register.html", form=form, firm=firm, extra=format_refusal_lines(refused)
+            "execution/register.html", form=form, firm=company, extra=format_refusal_lines(refused)
         ),
         lambda _: url_for("projects.contractor", credit_code=form.said().credit_code),
     )
@@ -43,18 +43,20 @@ def register_contractor() -> Any:
 @allow("project.read")
 def contractors() -> Any:
     """List contractors with their performance records, searchable by name or credit code."""
-    words = text.clean_line(request.args.get("q", ""))[:80]
+    search = text.clean_line(request.args.get("q", ""))[:80]
     page = paging.page(
-        firm_queries.listed(words, now(), paging.after_id(), paging.SIZE + 1), lambda row: row[0].id
+        firm_queries.listed(search, now(), paging.after_id(), paging.SIZE + 1), lambda row: row[0].id
     )
-    searched = words or None
+    search_param = search or None
     return render_template(
         "execution/contractors.html",
-        words=words,
+        words=search,
         rows=page.rows,
-        records=firm_records.records([firm.id for firm, _until in page.rows]),
-        next_url=url_for("projects.contractors", after=page.next_key, q=searched) if page.next_key else "",
-        first_url=url_for("projects.contractors", q=searched) if paging.after_id() else "",
+        records=firm_records.records([company.id for company, _until in page.rows]),
+        next_url=url_for("projects.contractors", after=page.next_key, q=search_param)
+        if page.next_key
+        else "",
+        first_url=url_for("projects.contractors", q=search_param) if paging.after_id() else "",
         record_of=procurement_pages.record_of,
     )
 
@@ -63,21 +65,21 @@ def contractors() -> Any:
 @allow("project.read")
 def contractor(credit_code: str) -> Any:
     """Show a contractor's public page: performance record, suspensions and contracts."""
-    firm = award_queries.contractor(credit_code)
-    rows = page_queries.of_contractor(firm.id, paging.after_id(), paging.SIZE + 1)
+    company = award_queries.contractor(credit_code)
+    rows = page_queries.of_contractor(company.id, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda row: row[1].id)
     by = get_actor_or_none()
-    here = url_for("projects.contractor", credit_code=credit_code)
+    page_url = url_for("projects.contractor", credit_code=credit_code)
     return render_template(
         "execution/contractor.html",
-        firm=firm,
-        record=firm_records.records([firm.id])[firm.id],
-        defects=firm_records.defects(firm.id),
-        suspensions=firm_queries.suspensions(firm.id),
+        firm=company,
+        record=firm_records.records([company.id])[company.id],
+        defects=firm_records.defects(company.id),
+        suspensions=firm_queries.suspensions(company.id),
         kinds=firm_rules.KINDS,
         grounds=firm_rules.GROUNDS,
         rows=page.rows,
-        next_url=f"{here}?after={page.next_key}" if page.next_key else "",
+        next_url=f"{page_url}?after={page.next_key}" if page.next_key else "",
         states=STATES,
         tones=TONES,
         in_office=by is not None and bool(by.roles & {"officer", "finance"}),

@@ -74,27 +74,27 @@ def post(
     little money, even with what the year's other batches can spare.
     """
     assert subject.cycle_id is not None
-    real = [Move(*move) for move in moves if move[2]]
-    if not real:
+    nonzero_moves = [Move(*move) for move in moves if move[2]]
+    if not nonzero_moves:
         return None
     if act != "open":
         for kind in rules.SHARED:
-            if needed := Money.sum(move.amount for move in real if move.gives == kind):
+            if needed := Money.sum(move.amount for move in nonzero_moves if move.gives == kind):
                 _draw_shortfall(by, subject.cycle_id, kind, needed, now)
-    stopped = freeze_queries.over(subject.id, subject.cycle_id)
-    written = [_write(act, subject, move, now, voucher_id, stopped) for move in real]
-    return _disclose(by, act, subject, written, sentence, now, facts or {})
+    freezes = freeze_queries.over(subject.id, subject.cycle_id)
+    postings = [_write(act, subject, move, now, voucher_id, freezes) for move in nonzero_moves]
+    return _disclose(by, act, subject, postings, sentence, now, facts or {})
 
 
 def _draw_shortfall(by: Actor, cycle_id: int, kind: str, needed: Money, now: datetime) -> None:
     """Transfer what a batch's shared account lacks from the year's other batches, as far as they can spare it."""
-    lacking = needed - queries.balance(cycle_id, kind)
-    if lacking <= ZERO or freeze_queries.over(cycle_id):  # `_write` refuses a frozen batch
+    shortfall = needed - queries.balance(cycle_id, kind)
+    if shortfall <= ZERO or freeze_queries.over(cycle_id):  # `_write` refuses a frozen batch
         return
     for giver in year_queries.list_other_batches(cycle_id):
-        if amount := min(lacking, year_queries.find_spare(giver.id, kind)):
+        if amount := min(shortfall, year_queries.find_spare(giver.id, kind)):
             _transfer(by, giver, db.session.get_one(Cycle, cycle_id), kind, amount, now)
-            lacking -= amount
+            shortfall -= amount
 
 
 def _transfer(by: Actor, giver: Cycle, taker: Cycle, kind: str, amount: Money, now: datetime) -> None:
@@ -107,11 +107,17 @@ def _transfer(by: Actor, giver: Cycle, taker: Cycle, kind: str, amount: Money, n
     message = build_message(PASSED_ON, batch=giver.batch, other=taker.batch, account=account, amount=amount)
     facts: dict[str, Any] = {"other_batch": taker.code}
     post(by, "transfer_out", giver.subject, [(kind, "batch_out", amount)], message, now, facts=facts)
-    sent = year_queries.get_last_posting(giver.id)
+    outgoing_posting = year_queries.get_last_posting(giver.id)
     message = build_message(RECEIVED, batch=taker.batch, other=giver.batch, account=account, amount=amount)
-    facts = {"other_batch": giver.code, "other_posting": sent.number}
+    facts = {"other_batch": giver.code, "other_posting": outgoing_posting.number}
     post(
-        by, "transfer_in", taker.subject, [Move("batch_in", kind, amount, sent.id)], message, now, facts=facts
+        by,
+        "transfer_in",
+        taker.subject,
+        [Move("batch_in", kind, amount, outgoing_posting.id)],
+        message,
+        now,
+        facts=facts,
     )
 
 
@@ -121,7 +127,7 @@ def _write(
     move: Move,
     now: datetime,
     voucher_id: int | None,
-    stopped: Sequence[MoneyFreeze],
+    freezes: Sequence[MoneyFreeze],
 ) -> dict[str, Any]:
     """Add one ledger posting and return its public log facts.
 
@@ -130,11 +136,11 @@ def _write(
     credit_kind, debit_kind, amount, own_voucher = move
     require(amount > ZERO, rules.NOTHING_TO_MOVE)
     credit, debit = _account(subject, credit_kind), _account(subject, debit_kind)
-    outside = credit_kind in rules.SOURCES
-    for freeze in stopped:
-        free = outside or freeze.owner_id not in (credit.owner_id, credit.cycle_id)
-        require(free, freeze_rules.FROZEN, document=freeze.document)
-    enough = outside or credit.balance >= amount
+    is_external = credit_kind in rules.SOURCES
+    for freeze in freezes:
+        not_frozen = is_external or freeze.owner_id not in (credit.owner_id, credit.cycle_id)
+        require(not_frozen, freeze_rules.FROZEN, document=freeze.document)
+    enough = is_external or credit.balance >= amount
     require(
         enough, rules.NOT_ENOUGH, account=rules.ACCOUNTS[credit_kind], balance=credit.balance, amount=amount
     )
@@ -173,14 +179,16 @@ def _disclose(
     by: Actor,
     act: str,
     subject: SubjectRow,
-    written: Sequence[Mapping[str, Any]],
+    postings: Sequence[Mapping[str, Any]],
     sentence: Sentence,
     now: datetime,
     facts: Mapping[str, Any],
 ) -> LogEntry:
     """Record a ledger transaction in the audit trail and publish its postings; return the public log entry."""
     ref = Subject(subject.kind, subject.id)
-    journal.write_audit_entry(by, f"funds.{act}", ref, now, postings=[w["number"] for w in written])
+    journal.write_audit_entry(
+        by, f"funds.{act}", ref, now, postings=[posting["number"] for posting in postings]
+    )
     return disclose(
         f"money.{act}",
         sentence,
@@ -189,7 +197,7 @@ def _disclose(
         at=now,
         ref=ref,
         code=subject.code,
-        facts={**facts, "cycle": _cycle_code(subject), "postings": list(written)},
+        facts={**facts, "cycle": _cycle_code(subject), "postings": list(postings)},
     )
 
 
@@ -201,17 +209,20 @@ def _cycle_code(subject: SubjectRow) -> str:
 
 def open_pool(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Post the cycle's opening grant and set aside the variation and urgent reserves (C1)."""
-    pack = cycle.pack
-    pool = Money(pack.pool)
-    variation, urgent = pack.share(pack.variation_reserve, pool), pack.share(pack.urgent_reserve, pool)
+    ruleset = cycle.pack
+    pool = Money(ruleset.pool)
+    variation, urgent = (
+        ruleset.share(ruleset.variation_reserve, pool),
+        ruleset.share(ruleset.urgent_reserve, pool),
+    )
     moves = (
         ("grant", "pool", pool),
         ("pool", "variation_reserve", variation),
         ("pool", "urgent_reserve", urgent),
     )
     rest = pool - variation - urgent
-    words = build_message(OPENED, year=cycle.year, pool=pool, variation=variation, urgent=urgent, rest=rest)
-    post(by, "open", cycle.subject, moves, words, now)
+    message = build_message(OPENED, year=cycle.year, pool=pool, variation=variation, urgent=urgent, rest=rest)
+    post(by, "open", cycle.subject, moves, message, now)
 
 
 def reserve(
@@ -226,8 +237,8 @@ def reserve(
     # Checked even if the pool is empty: a voided round's budget may be waiting for the freeze to be lifted.
     for freeze in freeze_queries.over(subject.cycle_id):
         raise Refused(freeze_rules.FROZEN, document=freeze.document)
-    words = build_message(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
-    post(by, "reserve", subject, [("pool", "reserved", budget)], words, now)
+    message = build_message(RESERVED_FOR_COUNCIL if by_council else RESERVED, amount=budget)
+    post(by, "reserve", subject, [("pool", "reserved", budget)], message, now)
 
 
 def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
@@ -238,17 +249,17 @@ def keep_overshoot(by: Actor, subject: SubjectRow, now: datetime) -> None:
     """
     assert subject.cycle_id is not None
     cycle_id = subject.cycle_id
-    lacking = queries.under_review(cycle_id) - queries.balance(cycle_id, "reserved")
-    over = min(
-        lacking, queries.allowance_left(cycle_id), year_queries.find_available(cycle_id, "urgent_reserve")
+    shortfall = queries.under_review(cycle_id) - queries.balance(cycle_id, "reserved")
+    overshoot = min(
+        shortfall, queries.allowance_left(cycle_id), year_queries.find_available(cycle_id, "urgent_reserve")
     )
-    if over > ZERO:
+    if overshoot > ZERO:
         post(
             by,
             "overshoot",
             subject,
-            [("urgent_reserve", "reserved", over)],
-            build_message(OVER_KEPT, amount=over),
+            [("urgent_reserve", "reserved", overshoot)],
+            build_message(OVER_KEPT, amount=overshoot),
             now,
         )
 
@@ -262,14 +273,18 @@ def release_voided(by: Actor, subject: SubjectRow, now: datetime) -> None:
     if freeze_queries.over(subject.cycle_id):
         return
     reserved = queries.balance(subject.cycle_id, "reserved")
-    kept = min(reserved, queries.under_review(subject.cycle_id))
-    amount = reserved - kept
-    text, round_ = VOIDED_IN_PART if kept else VOIDED, db.session.get(Round, subject.id)
+    held_back = min(reserved, queries.under_review(subject.cycle_id))
+    amount = reserved - held_back
+    text, round_ = VOIDED_IN_PART if held_back else VOIDED, db.session.get(Round, subject.id)
     text = WITHOUT_VOTE[text] if round_ and round_.without_vote else text
-    words = build_message(text, amount=amount, kept=kept) if kept else build_message(text, amount=amount)
+    message = (
+        build_message(text, amount=amount, kept=held_back)
+        if held_back
+        else build_message(text, amount=amount)
+    )
     if round_ and round_.state == "adopted":  # the other procedure's round follows it
-        words = build_message(REST, amount=amount)
-    post(by, "release", subject, [("reserved", "pool", amount)], words, now)
+        message = build_message(REST, amount=amount)
+    post(by, "release", subject, [("reserved", "pool", amount)], message, now)
 
 
 def release_rest(by: Actor, cycle: Cycle, now: datetime) -> None:

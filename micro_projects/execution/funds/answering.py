@@ -36,9 +36,13 @@ def build_breadcrumbs(place: Place, year: Slug) -> list[tuple[str, str]]:
 def titles(cycle_id: int) -> dict[str, str]:
     """Return distinct display titles for a cycle's projects, keyed by project code (two queries)."""
     ids = project_ids(cycle_id)
-    known = letter_hooks.describe_subjects("project", list(ids.values())) if ids else {}
-    called = {code: known[one].title for code, one in ids.items() if one in known}
-    return dict(zip(called, told_apart(list(called.values()), list(called)), strict=True))
+    descriptions = letter_hooks.describe_subjects("project", list(ids.values())) if ids else {}
+    titles_by_code = {
+        code: descriptions[project_id].title for code, project_id in ids.items() if project_id in descriptions
+    }
+    return dict(
+        zip(titles_by_code, told_apart(list(titles_by_code.values()), list(titles_by_code)), strict=True)
+    )
 
 
 def answer(

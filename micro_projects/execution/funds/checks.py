@@ -27,11 +27,11 @@ Line = tuple[str, str, str, int]
 
 def balances() -> Iterator[Finding]:
     """Yield findings for balances that are negative or differ from their postings, and cycles not summing to zero."""
-    for wrong in queries.reconcile():
+    for mismatch in queries.reconcile():
         yield Finding(
             CHECK,
-            f"cycle {wrong.cycle_id}: account {wrong.kind} holds {wrong.balance} fen, its postings "
-            f"add up to {wrong.sum}",
+            f"cycle {mismatch.cycle_id}: account {mismatch.kind} holds {mismatch.balance} fen, its postings "
+            f"add up to {mismatch.sum}",
         )
     summed = func.sum(LedgerAccount.balance)
     query = select(LedgerAccount.cycle_id, summed).group_by(LedgerAccount.cycle_id)
@@ -62,15 +62,19 @@ def postings() -> Iterator[Finding]:
         .order_by(Posting.cycle_id, Posting.number)
     )
     last: dict[int, int] = {}
-    for code, cycle, number, act, gives, receives, amount, at in db.session.execute(query):
+    for code, cycle, number, act, source, destination, amount, at in db.session.execute(query):
         where = f"cycle {code}: posting {number}"
         if number != last.get(cycle, 0) + 1:
             yield Finding(CHECK, f"{where}: one before it is missing")
         last[cycle] = number
-        if (act, gives, receives) not in FLOWS:
-            yield Finding(CHECK, f"{where}: {act} from {gives} to {receives} is no movement of the ledger")
-        said = disclosed.pop((cycle, number), None)
-        if said != (act, gives, receives, _fen(amount)) and (said or (f"money.{act}", at) not in withheld):
+        if (act, source, destination) not in FLOWS:
+            yield Finding(
+                CHECK, f"{where}: {act} from {source} to {destination} is no movement of the ledger"
+            )
+        published = disclosed.pop((cycle, number), None)
+        if published != (act, source, destination, _fen(amount)) and (
+            published or (f"money.{act}", at) not in withheld
+        ):
             yield Finding(CHECK, f"{where} is not disclosed as it stands")
     for cycle, number in disclosed:
         yield Finding(CHECK, f"cycle {cycle}: posting {number} was disclosed, but is missing")
@@ -95,7 +99,7 @@ def _disclosed() -> dict[tuple[int, int], Line]:
             ContentPart.body.is_not(None),
         )
     )
-    found: dict[tuple[int, int], Line] = {}
+    published: dict[tuple[int, int], Line] = {}
     for cycle, subject, body in db.session.execute(query):
         assert body is not None and subject is not None
         try:
@@ -104,8 +108,8 @@ def _disclosed() -> dict[tuple[int, int], Line]:
             continue  # Altered content is reported under invariant 12.
         for line in facts.get("postings", ()):
             key = (cycle if cycle is not None else subject, line["number"])
-            found[key] = (line["act"], line["from"], line["to"], line["fen"])
-    return found
+            published[key] = (line["act"], line["from"], line["to"], line["fen"])
+    return published
 
 
 def _withheld() -> set[tuple[str, datetime]]:
@@ -152,20 +156,22 @@ def vouchers() -> Iterator[Finding]:
 def strikes() -> Iterator[Finding]:
     """Yield a finding for each posting of a confirmed reversal that lacks its exact opposite posting."""
     counter = aliased(Posting)
-    back = select(counter.id).where(
+    counter_posting = select(counter.id).where(
         counter.act == "strike",
         counter.voucher_id == Posting.id,
         counter.amount == Posting.amount,
         counter.debit_id == Posting.credit_id,
         counter.credit_id == Posting.debit_id,
     )
-    its = and_(Posting.cycle_id == Strike.cycle_id, Posting.number.between(Strike.number, Strike.last_number))
+    is_covered = and_(
+        Posting.cycle_id == Strike.cycle_id, Posting.number.between(Strike.number, Strike.last_number)
+    )
     query = (
         select(SubjectRow.code, Posting.number)
         .select_from(Strike)
         .join(SubjectRow, SubjectRow.id == Strike.cycle_id)
-        .join(Posting, its)
-        .where(Strike.confirmed.is_(True), ~back.exists())
+        .join(Posting, is_covered)
+        .where(Strike.confirmed.is_(True), ~counter_posting.exists())
     )
     for code, number in db.session.execute(query):
         yield Finding(CHECK, f"cycle {code}: posting {number} was struck, but is not taken back")

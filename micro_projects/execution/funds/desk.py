@@ -27,29 +27,29 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
 
 def _freezes(actor: Actor) -> list[DeskItem]:
     """Return the actor's tasks to confirm freezing or unfreezing funds."""
-    found = []
+    tasks = []
     for row, code, path, _year in freezes.waiting():
-        thaws = row.state == "thaw_asked"
-        asked_by = (row.thaw_asked_by if thaws else None) or row.asked_by
+        is_thaw = row.state == "thaw_asked"
+        asked_by = (row.thaw_asked_by if is_thaw else None) or row.asked_by
         if offices.may_confirm(actor, path, "district", asked_by):
             args = {**_parse_cycle_code(code), "number": row.number}
-            facts = {"document": row.thaw_document if thaws else row.document}
-            found.append(DeskItem(THAW if thaws else FREEZE, "funds.freeze", args, facts=facts))
-    return found
+            facts = {"document": row.thaw_document if is_thaw else row.document}
+            tasks.append(DeskItem(THAW if is_thaw else FREEZE, "funds.freeze", args, facts=facts))
+    return tasks
 
 
 def _top_ups(actor: Actor) -> list[DeskItem]:
     """Return the actor's tasks to confirm top-ups or their reversal."""
-    found = []
-    for (row, code, path, _year), strike in top_ups.to_confirm():
+    tasks = []
+    for (row, code, path, _year), reversal in top_ups.to_confirm():
         cycle = _parse_cycle_code(code)
         facts = {"amount": row.amount, "document": row.document}
-        if strike is None:
+        if reversal is None:
             if offices.may_confirm(actor, path, row.office, row.recorded_by):
-                found.append(DeskItem(TOP_UP, "funds.top_up", {**cycle, "number": row.number}, facts=facts))
-        elif offices.may_confirm(actor, path, "finance", strike.proposed_by) and "admin" not in actor.roles:
-            found.append(DeskItem(STRIKE, "funds.strike", {**cycle, "number": strike.number}, facts=facts))
-    return found
+                tasks.append(DeskItem(TOP_UP, "funds.top_up", {**cycle, "number": row.number}, facts=facts))
+        elif offices.may_confirm(actor, path, "finance", reversal.proposed_by) and "admin" not in actor.roles:
+            tasks.append(DeskItem(STRIKE, "funds.strike", {**cycle, "number": reversal.number}, facts=facts))
+    return tasks
 
 
 def _parse_cycle_code(code: str) -> dict[str, object]:

@@ -33,8 +33,8 @@ def cycle_opened(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 def round_frozen(round_: Any, by: Actor, now: datetime) -> None:
     """Reserve a frozen round's budget (X1), first releasing unclaimed money left from the round before."""
-    for before in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
-        actions.release_voided(by, before.subject, now)
+    for previous_round in rounds.of_cycle(round_.subject.cycle_id)[-2:-1]:
+        actions.release_voided(by, previous_round.subject, now)
     actions.reserve(by, round_.subject, round_.budget, now, by_council=round_.resolve_by == "council")
 
 
@@ -67,18 +67,18 @@ def pool_available(cycle_id: int) -> Money:
     the year's other batches can spare.
     """
     balances = queries.balances(cycle_id)
-    kept = balances.get("reserved", ZERO)
-    unclaimed = max(ZERO, kept - queries.under_review(cycle_id)) if kept else ZERO
+    reserved = balances.get("reserved", ZERO)
+    unclaimed = max(ZERO, reserved - queries.under_review(cycle_id)) if reserved else ZERO
     return balances.get("pool", ZERO) + unclaimed + year_queries.find_spare_elsewhere(cycle_id, "pool")
 
 
 def _find_urgent_reserve(cycle_id: int) -> Money:
     """Return the year's urgent reserve, less what other batches have promised or put on public notice."""
-    left = queries.balance(cycle_id, "urgent_reserve")
+    available = queries.balance(cycle_id, "urgent_reserve")
     for other in year_queries.list_other_batches(cycle_id):
-        ordered = Money.sum(one.estimate for one in proposals.urgent_on_notice(other.id))
-        left += queries.balance(other.id, "urgent_reserve") - queries.promised(other.id) - ordered
-    return left
+        on_notice = Money.sum(proposal.estimate for proposal in proposals.urgent_on_notice(other.id))
+        available += queries.balance(other.id, "urgent_reserve") - queries.promised(other.id) - on_notice
+    return available
 
 
 def urgent_available(cycle_id: int) -> Money:
@@ -92,8 +92,8 @@ def overshoot_available(cycle_id: int) -> Money:
     """
     if queries.overshot(cycle_id):
         return ZERO
-    ordered = Money.sum(one.estimate for one in proposals.urgent_on_notice(cycle_id))
-    return max(ZERO, _find_urgent_reserve(cycle_id) - ordered)
+    on_notice = Money.sum(proposal.estimate for proposal in proposals.urgent_on_notice(cycle_id))
+    return max(ZERO, _find_urgent_reserve(cycle_id) - on_notice)
 
 
 BINDINGS = (

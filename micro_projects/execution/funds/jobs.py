@@ -53,7 +53,7 @@ def disclose_month(due: Due, now: datetime) -> None:
 
 def list_finished_years(now: datetime) -> Iterator[Due]:
     """Yield a due item for each year that is over and whose batches had all ended before."""
-    for cycle in {(one.place_id, one.year): one for one in year_queries.list_closable(now)}.values():
+    for cycle in {(batch.place_id, batch.year): batch for batch in year_queries.list_closable(now)}.values():
         yield Due(str(cycle.id), midnight(date(cycle.year + 1, 1, 1), ZONE))
 
 

@@ -34,11 +34,11 @@ def sent_back(
     `by` is never notified. `page` is the link's path below the cycle's money page.
     """
     place, at_once = cycle.code.rpartition("-")[0], words.msgid == FREEZE_DECLINED
-    told = {one.person_id for one in people.holders(cycle.path, now, (office,))}
-    if to in told:
-        told = {to}
+    recipients = {holder.person_id for holder in people.holders(cycle.path, now, (office,))}
+    if to in recipients:
+        recipients = {to}
     else:
         words = Sentence(OF_PREDECESSOR, words.facts)
     inbox.send_notification(
-        told - {by.id}, words, f"/c/{place}/{cycle.slug}/money/{page}", now, at_once=at_once
+        recipients - {by.id}, words, f"/c/{place}/{cycle.slug}/money/{page}", now, at_once=at_once
     )

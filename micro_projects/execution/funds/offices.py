@@ -36,4 +36,4 @@ def second(by: Actor, path: str, office: str, person_id: int) -> str:
     Raises `Refused` unless `by` is another person in the other department.
     """
     require(may_confirm(by, path, office, person_id), OTHER_OFFICE)
-    return next(one for one in OFFICES if one != office and by.holds(frozenset({one}), path))
+    return next(other for other in OFFICES if other != office and by.holds(frozenset({other}), path))

@@ -36,11 +36,11 @@ def commit(
         post(by, "commit", project, [("urgent_reserve", "committed", cost)], words, now)
         return
     reserved = queries.balance(project.cycle_id, "reserved")
-    over = rules.beyond(cost, reserved, queries.allowance_left(project.cycle_id))
-    if over:
-        words_over = build_message(OVER, code=project.code, amount=over)
-        post(by, "overshoot", project, [("urgent_reserve", "reserved", over)], words_over, now)
-    source = "reserved" if reserved or over else "pool"
+    overshoot = rules.beyond(cost, reserved, queries.allowance_left(project.cycle_id))
+    if overshoot:
+        overshoot_message = build_message(OVER, code=project.code, amount=overshoot)
+        post(by, "overshoot", project, [("urgent_reserve", "reserved", overshoot)], overshoot_message, now)
+    source = "reserved" if reserved or overshoot else "pool"
     post(by, "commit", project, [(source, "committed", cost)], words, now)
 
 
@@ -56,9 +56,9 @@ def contract(
         balance=committed,
         amount=amount,
     )
-    moves, more = pledge_actions.back(project, "contract", [("committed", committed - amount)], now)
+    moves, refund_facts = pledge_actions.back(project, "contract", [("committed", committed - amount)], now)
     moves.insert(0, Move("committed", "contracted", amount))
-    post(by, "contract", project, moves, words, now, facts={**(facts or {}), **more})
+    post(by, "contract", project, moves, words, now, facts={**(facts or {}), **refund_facts})
 
 
 def vary(by: Actor, project: SubjectRow, delta: Money, words: Sentence, facts: Facts, now: datetime) -> None:
@@ -116,8 +116,8 @@ def terminate(
 def _rest(project: SubjectRow, owed: Money) -> list[tuple[str, Money]]:
     """Return the balances of the project's contracted and committed accounts, holding `owed` back from the first."""
     balances = queries.balances(project.id)
-    left = balances | {"contracted": balances.get("contracted", ZERO) - owed}
-    return [(kind, left[kind]) for kind in ("contracted", "committed") if kind in left]
+    remaining = balances | {"contracted": balances.get("contracted", ZERO) - owed}
+    return [(kind, remaining[kind]) for kind in ("contracted", "committed") if kind in remaining]
 
 
 def penalize(
@@ -139,13 +139,13 @@ def _give_back(
     act: str,
     project: SubjectRow,
     amounts: Sequence[tuple[str, Money]],
-    words: Sentence,
+    message: Sentence,
     facts: Facts,
     now: datetime,
 ) -> Money:
     """Post a proportional refund to the pool and the contributors, and return the total."""
-    moves, more = pledge_actions.back(project, act, amounts, now)
-    post(by, act, project, moves, words, now, facts={**(facts or {}), **more})
+    moves, refund_facts = pledge_actions.back(project, act, amounts, now)
+    post(by, act, project, moves, message, now, facts={**(facts or {}), **refund_facts})
     _hand_on(by, project, Money.sum(move.amount for move in moves if move.receives == "pool"), now)
     return Money.sum(amount for _, amount in amounts)
 
@@ -154,8 +154,8 @@ def _hand_on(by: Actor, project: SubjectRow, amount: Money, now: datetime) -> No
     """Pass refunded money on to the treasury if the year is closed, since its pool can no longer be used."""
     cycle = db.session.get_one(Cycle, project.cycle_id)
     if cycle.state == "ended" and is_closed(cycle.id):
-        words = build_message(LATE, year=cycle.year, code=project.code, amount=amount)
-        post(by, "return", cycle.subject, [("pool", "returned", amount)], words, now)
+        message = build_message(LATE, year=cycle.year, code=project.code, amount=amount)
+        post(by, "return", cycle.subject, [("pool", "returned", amount)], message, now)
 
 
 def release_retention(

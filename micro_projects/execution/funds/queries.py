@@ -171,14 +171,14 @@ def postings(
 
     `about` filters by project code and `span` by a half-open time range.
     """
-    query, given = _newest(cycle_id, limit)
+    query, params = _newest(cycle_id, limit)
     if before:
         query = query.where(Posting.number < before)
     if about:
         query = query.where(SubjectRow.kind == "project", SubjectRow.code == about)
     if span:
         query = query.where(Posting.at >= span[0], Posting.at < span[1])
-    return [Line(*row) for row in db.session.execute(query, given)]
+    return [Line(*row) for row in db.session.execute(query, params)]
 
 
 @built_once
@@ -254,8 +254,8 @@ def months(now: datetime) -> Sequence[tuple[int, datetime, datetime]]:
 def _months(now: datetime) -> Select[int, datetime | None, datetime]:
     """Build the query for the times of each cycle's first and last postings before `now`."""
     first, last = (
-        select(end(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
-        for end in (func.min, func.max)
+        select(aggregate(Posting.at)).where(Posting.cycle_id == Cycle.id, Posting.at < now).scalar_subquery()
+        for aggregate in (func.min, func.max)
     )
     return select(Cycle.id, Nullable(first), last).order_by(Cycle.id)
 
@@ -301,14 +301,14 @@ def _rests() -> Select[int, int, datetime | None]:
     Rows are (cycle id, id of the reserving posting, time the hold ended); frozen cycles and those with waiting
     proposals are left out.
     """
-    any_ = aliased(Posting)
+    reserving = aliased(Posting)
     last = (
-        select(func.max(any_.id))
-        .where(any_.cycle_id == LedgerAccount.cycle_id, any_.act == "reserve")
+        select(func.max(reserving.id))
+        .where(reserving.cycle_id == LedgerAccount.cycle_id, reserving.act == "reserve")
         .correlate(LedgerAccount)
         .scalar_subquery()
     )
-    waits = (
+    has_pending_proposal = (
         select(literal(1))
         .select_from(Proposal)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -325,9 +325,11 @@ def _rests() -> Select[int, int, datetime | None]:
         .scalar_subquery()
     )
     voided = select(Round.state_since).where(Round.id == Posting.subject_id, Round.state == "void")
-    over = func.coalesce(voided.correlate(Posting).scalar_subquery(), NoticeSubject.released_at, all_deferred)
+    ended_at = func.coalesce(
+        voided.correlate(Posting).scalar_subquery(), NoticeSubject.released_at, all_deferred
+    )
     return (
-        select(LedgerAccount.cycle_id, Posting.id, func.max(over))
+        select(LedgerAccount.cycle_id, Posting.id, func.max(ended_at))
         .select_from(LedgerAccount)
         .join(Posting, Posting.id == last)
         .join(Notice, (Notice.cycle_id == LedgerAccount.cycle_id) & (Notice.kind == "D3"))
@@ -335,8 +337,8 @@ def _rests() -> Select[int, int, datetime | None]:
         .where(
             LedgerAccount.kind == "reserved",
             LedgerAccount.balance > inline_literal(0),
-            over > Posting.at,
-            ~waits,
+            ended_at > Posting.at,
+            ~has_pending_proposal,
             ~frozen(LedgerAccount.cycle_id),
         )
         .group_by(LedgerAccount.cycle_id, Posting.id)
@@ -406,10 +408,12 @@ class Wrong(NamedTuple):
 
 def reconcile() -> list[Wrong]:
     """Recompute every balance from its postings and return the accounts that are wrong (invariant 8)."""
-    received = select(Posting.debit_id.label("account"), Posting.amount.label("fen"))
-    given = select(Posting.credit_id, -Posting.amount)
-    every = union_all(received, given).subquery()
-    sums = select(every.c.account, func.sum(every.c.fen).label("fen")).group_by(every.c.account).subquery()
+    debits = select(Posting.debit_id.label("account"), Posting.amount.label("fen"))
+    credits_ = select(Posting.credit_id, -Posting.amount)
+    entries = union_all(debits, credits_).subquery()
+    sums = (
+        select(entries.c.account, func.sum(entries.c.fen).label("fen")).group_by(entries.c.account).subquery()
+    )
     query = (
         select(
             LedgerAccount.id,
@@ -421,8 +425,8 @@ def reconcile() -> list[Wrong]:
         .outerjoin(sums, sums.c.account == LedgerAccount.id)
         .order_by(LedgerAccount.id)
     )
-    rows = [Wrong(r[0], r[1], r[2], _fen(r[3]), _fen(r[4])) for r in db.session.execute(query)]
-    return [r for r in rows if r.balance != r.sum or (r.sum < 0 and r.kind not in SOURCES)]
+    rows = [Wrong(row[0], row[1], row[2], _fen(row[3]), _fen(row[4])) for row in db.session.execute(query)]
+    return [row for row in rows if row.balance != row.sum or (row.sum < 0 and row.kind not in SOURCES)]
 
 
 def all_of(subject_id: int) -> Sequence[Line]:

@@ -135,7 +135,7 @@ ACT_WORDS = {
 }
 """Labels for the transaction kinds."""
 assert {act for act, _, _ in FLOWS} == set(ACT_WORDS)
-assert {name for _, a, b in FLOWS for name in (a, b)} == set(ACCOUNTS)
+assert {name for _, source, destination in FLOWS for name in (source, destination)} == set(ACCOUNTS)
 
 NOT_ENOUGH = Refusal(
     "not_enough_money",
@@ -156,8 +156,8 @@ GROUNDS_NEEDED = Refusal(
 
 def beyond(cost: Money, reserved: Money, allowance: Money) -> Money:
     """Return the shortfall of `reserved` against `cost` if `allowance` covers it, otherwise zero."""
-    lacking = cost - reserved
-    return lacking if ZERO < lacking <= allowance else ZERO
+    shortfall = cost - reserved
+    return shortfall if ZERO < shortfall <= allowance else ZERO
 
 
 @renamed(held="balances")
@@ -167,13 +167,13 @@ def split(amount: Money, balances: Sequence[Money]) -> list[Money]:
     Leftover fen go to the largest remainders, earlier sources first. No share exceeds its balance as long as
     `amount` does not exceed their total.
     """
-    whole = sum(one.fen for one in balances)
-    if not whole:
-        return [amount if n == 0 else ZERO for n in range(len(balances))]
-    parts = [divmod(amount.fen * one.fen, whole) for one in balances]
-    left = amount.fen - sum(part for part, _ in parts)
-    first = sorted(range(len(parts)), key=lambda n: -parts[n][1])[:left]
-    return [Money(part + (n in first)) for n, (part, _) in enumerate(parts)]
+    total = sum(balance.fen for balance in balances)
+    if not total:
+        return [amount if index == 0 else ZERO for index in range(len(balances))]
+    parts = [divmod(amount.fen * balance.fen, total) for balance in balances]
+    remainder = amount.fen - sum(part for part, _ in parts)
+    rounded_up = sorted(range(len(parts)), key=lambda index: -parts[index][1])[:remainder]
+    return [Money(part + (index in rounded_up)) for index, (part, _) in enumerate(parts)]
 
 
 @renamed(held="balances")

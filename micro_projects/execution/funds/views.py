@@ -30,21 +30,21 @@ NEWEST = 5
 @allow("funds.read")
 def money(place: str, year: Slug) -> Any:
     """Show a cycle's money overview: totals, freezes, top-ups, statements and latest postings."""
-    community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
-    made = add_up(closing_queries.moved(cycle.id))
+    community, cycle, actor = places.place(place), cycles.cycle(place, year), get_actor_or_none()
+    statement = add_up(closing_queries.moved(cycle.id))
     return render_template(
         "execution/funds/money.html",
         place=community,
         cycle=cycle,
-        where=where(made, year),
+        where=where(statement, year),
         unconfirmed=describe_unconfirmed(total_queries.find_unconfirmed_grant(cycle.id)),
-        picture=picture(made),
-        freezes=[one for one in freeze_queries.of_cycle(cycle.id) if one.freeze.confirmed_by],
+        picture=picture(statement),
+        freezes=[row for row in freeze_queries.of_cycle(cycle.id) if row.freeze.confirmed_by],
         in_force=freeze_rules.IN_FORCE,
         closings=closing_queries.closings(cycle.id),
         top_ups=top_up_queries.posted(cycle.id),
-        may_top_up=cycle.state == "open" and may(who, "funds.record_top_up", cycle.place_id, cycle.path),
-        may_freeze=may(who, "funds.ask_freeze", cycle.place_id, cycle.path),
+        may_top_up=cycle.state == "open" and may(actor, "funds.record_top_up", cycle.place_id, cycle.path),
+        may_freeze=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
         lines=queries.postings(cycle.id, limit=NEWEST),
         month_name=formatting.month,
         accounts=rules.ACCOUNTS,
@@ -57,17 +57,17 @@ def money(place: str, year: Slug) -> Any:
 def postings(place: str, year: Slug) -> Any:
     """List a cycle's postings, newest first, optionally filtered by month or project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
-    month, about = request.args.get("month", ""), request.args.get("project", "")[:80]
+    month, project_code = request.args.get("month", ""), request.args.get("project", "")[:80]
     span, before = months.named(month), paging.after_id("before")
-    rows = queries.postings(cycle.id, before=before, limit=paging.SIZE + 1, about=about, span=span)
+    rows = queries.postings(cycle.id, before=before, limit=paging.SIZE + 1, about=project_code, span=span)
     page = paging.page(rows, key=lambda line: line.number)
-    asked: dict[str, Any] = {
+    url_args: dict[str, Any] = {
         "place": place,
         "year": year,
         "month": month if span else None,
-        "project": about or None,
+        "project": project_code or None,
     }
-    stretch = queries.stretch(cycle.id)
+    time_range = queries.stretch(cycle.id)
     return render_template(
         "execution/funds/postings.html",
         trail=build_breadcrumbs(community, year),
@@ -75,12 +75,12 @@ def postings(place: str, year: Slug) -> Any:
         year=year,
         month_name=formatting.month,
         lines=page.rows,
-        months=[start for start, _end in months.between(*stretch)] if stretch else [],
+        months=[start for start, _end in months.between(*time_range)] if time_range else [],
         projects=titles(cycle.id),
         month=span[0] if span else None,
-        about=about,
+        about=project_code,
         accounts=rules.ACCOUNTS,
         acts=rules.ACT_WORDS,
-        next_url=url_for("funds.postings", **asked, before=page.next_key) if page.next_key else "",
-        first_url=url_for("funds.postings", **asked) if before else "",
+        next_url=url_for("funds.postings", **url_args, before=page.next_key) if page.next_key else "",
+        first_url=url_for("funds.postings", **url_args) if before else "",
     )

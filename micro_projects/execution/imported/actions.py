@@ -42,7 +42,7 @@ def _store_lines(by: Actor, place: Place, lines: Sequence[rules.Line], now: date
     """Store one community's lines and disclose them in one log entry."""
     rows = [
         ImportedProject(
-            **{one.name: getattr(line, one.name) for one in fields(line)},
+            **{field.name: getattr(line, field.name) for field in fields(line)},
             code=f"{place.code}-{line.year}-{rules.CODE_MARK}{number:03d}",
             key=line.compute_key(),
             place_id=place.id,

@@ -46,20 +46,20 @@ def plan_import(ledger: Ledger, communities: Sequence[Place]) -> Plan:
     labels = places.choices(communities)
     matched = _match_communities(ledger, communities, labels)
     faults, options = list(ledger.read.faults), tuple(labels.values())
-    noted: defaultdict[str, list[int]] = defaultdict(list)
+    rows_by_note: defaultdict[str, list[int]] = defaultdict(list)
     placed: list[tuple[Place, Entry]] = []
     for entry in ledger.entries:
-        line, typed = entry.line, entry.community
+        line, spelling = entry.line, entry.community
         if line.stage in UNDER_CONTRACT and not line.contracted:
             line = replace(line, contracted=line.budget)
-            noted[CONTRACT_ASSUMED].append(entry.row)
-        if place := matched.get(typed):
+            rows_by_note[CONTRACT_ASSUMED].append(entry.row)
+        if place := matched.get(spelling):
             placed.append((place, entry._replace(line=line)))
         else:
-            message = UNKNOWN_COMMUNITY if typed else NO_COMMUNITY
-            faults.append(Fault(entry.row, message, {"typed": typed[:40]}, "community", typed, options))
-    new = list(_select_new(placed, noted))
-    read = replace(ledger.read, notes=[*ledger.read.notes, *list_notes(noted)], faults=faults)
+            message = UNKNOWN_COMMUNITY if spelling else NO_COMMUNITY
+            faults.append(Fault(entry.row, message, {"typed": spelling[:40]}, "community", spelling, options))
+    new = list(_select_new(placed, rows_by_note))
+    read = replace(ledger.read, notes=[*ledger.read.notes, *list_notes(rows_by_note)], faults=faults)
     return Plan(new, len(placed) - len(new), read)
 
 
@@ -67,23 +67,27 @@ def _match_communities(
     ledger: Ledger, communities: Sequence[Place], labels: dict[str, str]
 ) -> dict[str, Place]:
     """Return the community for each spelling in the ledger that fits exactly one."""
-    every = {key: one for key, one in places.by_names().items() if one.level == "community"}
+    all_communities = {
+        key: community for key, community in places.by_names().items() if community.level == "community"
+    }
     # A community without a district has a shorter key, and the index tells levels by length.
-    every = {("", "", *key)[-3:]: one for key, one in every.items()}
-    names = naming.Names({key: one.code for key, one in every.items()})
-    matched = {labels[one.code]: one for one in communities}
-    for typed in {entry.community for entry in ledger.entries} - matched.keys():
-        if typed:
-            fits = [every[key] for key in names.found(typed)]
+    all_communities = {("", "", *key)[-3:]: community for key, community in all_communities.items()}
+    names = naming.Names({key: community.code for key, community in all_communities.items()})
+    matched = {labels[community.code]: community for community in communities}
+    for spelling in {entry.community for entry in ledger.entries} - matched.keys():
+        if spelling:
+            candidates = [all_communities[key] for key in names.found(spelling)]
         else:
-            fits = [one for one in every.values() if one.name in ledger.title] or list(communities)
-        if len(allowed := [one for one in fits if one.code in labels]) == 1:
-            matched[typed] = allowed[0]
+            candidates = [
+                community for community in all_communities.values() if community.name in ledger.title
+            ] or list(communities)
+        if len(allowed := [community for community in candidates if community.code in labels]) == 1:
+            matched[spelling] = allowed[0]
     return matched
 
 
 def _select_new(
-    placed: Sequence[tuple[Place, Entry]], noted: defaultdict[str, list[int]]
+    placed: Sequence[tuple[Place, Entry]], rows_by_note: defaultdict[str, list[int]]
 ) -> Iterator[tuple[Place, Line]]:
     """Yield the lines that are not in the database, and note those that are there in another form."""
     place_ids = {place.id for place, _ in placed}
@@ -91,15 +95,17 @@ def _select_new(
     unmatched: defaultdict[tuple[int, str], list[Line]] = defaultdict(list)
     for row in queries.list_current(place_ids):
         if in_file.pop((row.place_id, row.key), None) is None:
-            stored = Line(*(getattr(row, one.name) for one in fields(Line)))
+            stored = Line(*(getattr(row, field.name) for field in fields(Line)))
             unmatched[row.place_id, fold_name(row.title)].append(stored)
-    own = {(place_id, year, fold_name(title)) for place_id, year, title in queries.list_own_titles(place_ids)}
+    native_titles = {
+        (place_id, year, fold_name(title)) for place_id, year, title in queries.list_own_titles(place_ids)
+    }
     for place, entry in in_file.values():
         title = fold_name(entry.line.title)
         if earlier := next(filter(entry.line.may_update, unmatched[place.id, title]), None):
             unmatched[place.id, title].remove(earlier)
-            noted[CHANGED].append(entry.row)
-        elif (place.id, entry.line.year, title) in own:
-            noted[RUN_HERE].append(entry.row)
+            rows_by_note[CHANGED].append(entry.row)
+        elif (place.id, entry.line.year, title) in native_titles:
+            rows_by_note[RUN_HERE].append(entry.row)
         else:
             yield place, entry.line

@@ -63,23 +63,35 @@ class Ledger:
 
 def read_ledger(data: bytes, choices: Choices) -> Ledger:
     """Parse a ledger file. Raises `Refused` if it has no recognisable table."""
-    at = headings.find(read_workbook(data), LEDGER, choices)
-    unitless = [at.places[key] for key in AMOUNTS if key in at.places and not _has_unit(at, at.places[key])]
-    unit = at.choices.meanings.get("unit", {}).get("", "")
+    header = headings.find(read_workbook(data), LEDGER, choices)
+    unitless = [
+        header.places[key]
+        for key in AMOUNTS
+        if key in header.places and not _has_unit(header, header.places[key])
+    ]
+    unit = header.choices.meanings.get("unit", {}).get("", "")
     if unit:
-        at = replace(
-            at, written={**at.written, **{place: f"{at.written[place]}({unit})" for place in unitless}}
+        header = replace(
+            header,
+            written={
+                **header.written,
+                **{column: f"{header.written[column]}({unit})" for column in unitless},
+            },
         )
-    read = read_below(at, LEDGER)
-    title = " ".join([at.sheet.name, *(str(cell) for row in at.sheet.rows[: at.first] for cell in row)])
-    if not unit and any("unit" in at.places or _is_unit_doubtful(at, place) for place in unitless):
-        question = Fault(at.below, WHICH_UNIT, key="unit", options=tuple(LEDGER.by_key["unit"].kind.words))
+    read = read_below(header, LEDGER)
+    title = " ".join(
+        [header.sheet.name, *(str(cell) for row in header.sheet.rows[: header.first] for cell in row)]
+    )
+    if not unit and any("unit" in header.places or _is_unit_doubtful(header, column) for column in unitless):
+        question = Fault(
+            header.below, WHICH_UNIT, key="unit", options=tuple(LEDGER.by_key["unit"].kind.words)
+        )
         return Ledger([], replace(read, rows=[], faults=[question]), title)
     reader = _Reader(title, unit)
     for row in read.rows:
         reader.add(row)
     faults = sorted([*read.faults, *reader.faults], key=lambda fault: fault.line)
-    notes = [*read.notes, *list_notes(reader.noted), *(() if faults else _compare_totals(at, read))]
+    notes = [*read.notes, *list_notes(reader.noted), *(() if faults else _compare_totals(header, read))]
     return Ledger(reader.entries, replace(read, notes=notes, faults=faults), title)
 
 
@@ -88,32 +100,34 @@ def list_notes(rows: Mapping[str, Sequence[int]]) -> list[Note]:
     return [Note(message, {"rows": format_rows(numbers)}) for message, numbers in rows.items()]
 
 
-def _has_unit(at: headings.Headings, place: int) -> bool:
+def _has_unit(header: headings.Headings, column: int) -> bool:
     """Return whether a column's heading, or a line above it, names a unit of money."""
-    return re.search("[元万]", headings.with_unit(at, place)) is not None  # zh only
+    return re.search("[元万]", headings.with_unit(header, column)) is not None  # zh only
 
 
-def _is_unit_doubtful(at: headings.Headings, place: int) -> bool:
+def _is_unit_doubtful(header: headings.Headings, column: int) -> bool:
     """Return whether most of a column's bare numbers are too small to be yuan."""
     cells = (
-        kinds.compact(row[place]).replace(",", "") for row in at.sheet.rows[at.below :] if place < len(row)
+        kinds.compact(row[column]).replace(",", "")
+        for row in header.sheet.rows[header.below :]
+        if column < len(row)
     )
     numbers = [float(cell) for cell in cells if re.fullmatch(r"[0-9]+(\.[0-9]+)?", cell) and float(cell)]
     return 2 * sum(100 * number < LEAST_IN_YUAN.fen for number in numbers) > len(numbers)
 
 
-def _compare_totals(at: headings.Headings, read: Read) -> Iterator[Note]:
+def _compare_totals(header: headings.Headings, read: Read) -> Iterator[Note]:
     """Yield a note for each amount whose rows do not add up to the sheet's only total."""
-    totals = [row for row in at.sheet.rows[at.below :] if any(map(is_total, row[:2]))]
+    totals = [row for row in header.sheet.rows[header.below :] if any(map(is_total, row[:2]))]
     for key in AMOUNTS if len(totals) == 1 else ():
-        place = at.places.get(key, len(totals[0]))
+        column = header.places.get(key, len(totals[0]))
         try:
-            stated = kinds.money(totals[0][place], headings.with_unit(at, place))
+            stated = kinds.money(totals[0][column], headings.with_unit(header, column))
         except (IndexError, CellError):
             continue
         added = Money.sum(row.cells[key] or ZERO for row in read.rows)
         if stated not in (None, added):
-            yield Note(TOTAL_DIFFERS, {"column": at.written[place], "stated": stated, "sum": added})
+            yield Note(TOTAL_DIFFERS, {"column": header.written[column], "stated": stated, "sum": added})
 
 
 class _Reader:

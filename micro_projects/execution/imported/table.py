@@ -54,40 +54,40 @@ _STAGE_WORDS = (
 def _build_choice(labels: Mapping[str, str], patterns: Sequence[tuple[str, str]]) -> Kind:
     """Return a cell type for one of `labels`. Wording that no pattern matches in full is asked about."""
 
-    def match(typed: str) -> str:
+    def match_code(typed: str) -> str:
         """Return the code that the text means, or ""."""
         text = re.sub(r"[\s,，、。;；()（）]", "", typed[:60]).casefold()
         return next(
             (code for code, pattern in patterns if text == labels[code] or re.fullmatch(pattern, text)), ""
         )
 
-    def read(value: Value, _: ColumnFormat) -> str:
+    def read_cell(value: Value, _: ColumnFormat) -> str:
         """Parse a cell."""
-        if code := match(kinds.as_text(value)):
+        if code := match_code(kinds.as_text(value)):
             return code
         raise CellError(kinds.NOT_CHOICE, value, choices="、".join(labels.values()))
 
-    return Kind(read, words=labels, looks=match)
+    return Kind(read_cell, words=labels, looks=match_code)
 
 
-def _read_date(value: Value, written: ColumnFormat) -> date | str:
+def _read_date(value: Value, column_format: ColumnFormat) -> date | str:
     """Parse a date. A month or a year stays text, so that no day is made up."""
     text = kinds.compact(value)
     if NOTHING.fullmatch(text):
         return ""
-    return text if _MONTH.fullmatch(text) else kinds.DAY.read(value, written)
+    return text if _MONTH.fullmatch(text) else kinds.DAY.read(value, column_format)
 
 
 def _read_year(typed: str) -> int:
     """Parse a year such as 2024年度."""
-    if found := YEAR.search(typed):
-        return int(found[0])
+    if match := YEAR.search(typed):
+        return int(match[0])
     raise CellError(NOT_YEAR, typed)
 
 
 def _combine(first: str, second: str) -> str:
     """Return each of the `first` words followed by each of the `second`."""
-    return " ".join(one + other for one in first.split() for other in second.split())
+    return " ".join(prefix + suffix for prefix in first.split() for suffix in second.split())
 
 
 _MONEY, _WHEN = "金额 资金 经费 总额 额 价 款 款项 数", "时间 日期"  # zh only

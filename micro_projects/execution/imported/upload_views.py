@@ -49,7 +49,7 @@ def import_ledger() -> Any:
     """Import the previewed ledger."""
     form = UploadForm()
 
-    def finish(added: int) -> str:
+    def finish_import(added: int) -> str:
         """Remember how the file was read and return the next page's URL."""
         remember_choices(LEDGER, read_column_choices(LEDGER))
         return url_for("projects.upload_ledger", added=added)
@@ -58,14 +58,18 @@ def import_ledger() -> Any:
         form,
         lambda at, ledger: actions.import_projects(get_actor(), plan_import(ledger, _list_communities()), at),
         lambda _refused: _render_preview(form),
-        finish,
+        finish_import,
         ahead=lambda: _read_upload(form),
     )
 
 
 def _list_communities() -> list[Place]:
     """Return the communities into which the user may import."""
-    return [one for one in places.communities() if may(get_actor(), "project.import", one.id, one.path)]
+    return [
+        community
+        for community in places.communities()
+        if may(get_actor(), "project.import", community.id, community.path)
+    ]
 
 
 def _read_upload(form: UploadForm) -> Ledger:
@@ -80,8 +84,10 @@ def _render_preview(form: UploadForm) -> tuple[str, int]:
     try:
         plan = plan_import(_read_upload(form), _list_communities())
     except Refused as refused:
-        asked = build_column_questions(LEDGER, refused, choices)
-        return _render_upload(form, faults=format_refusal_lines(refused), asked=asked), refused.refusal.status
+        questions = build_column_questions(LEDGER, refused, choices)
+        return _render_upload(
+            form, faults=format_refusal_lines(refused), asked=questions
+        ), refused.refusal.status
     preview = build_preview(plan.read, LEDGER, choices)
     if plan.read.faults:
         faults = format_faults(plan.read.faults, plan.read.sheet)[:MOST_SHOWN]
@@ -104,6 +110,6 @@ def _render_upload(form: UploadForm, **feedback: Any) -> str:
         "execution/imported/upload.html",
         form=form,
         added=request.args.get("added", type=int),
-        waiting=queries.list_waiting([held.path for held in get_actor().holdings], MOST_SHOWN),
+        waiting=queries.list_waiting([holding.path for holding in get_actor().holdings], MOST_SHOWN),
         **{"faults": (), "asked": None, "preview": None, **feedback},
     )

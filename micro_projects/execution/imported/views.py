@@ -54,7 +54,7 @@ def confirm_opening(code: str) -> Any:
     row = queries.get_by_code(code)
     form = _build_opening_form(row, request.form)
 
-    def confirm(at: datetime) -> str:
+    def continue_project(at: datetime) -> str:
         """Continue the project and return its URL."""
         terms = None
         if row.contracted:
@@ -71,7 +71,7 @@ def confirm_opening(code: str) -> Any:
         return url_for("projects.project", code=project.code)
 
     return handle_form(
-        form, confirm, lambda refused: _render_page(row, refused, opening=form), str, within=publish
+        form, continue_project, lambda refused: _render_page(row, refused, opening=form), str, within=publish
     )
 
 
@@ -94,15 +94,20 @@ def _build_opening_form(row: ImportedProject, submitted: Any = None) -> OpeningF
     if not row.contracted:
         return OpeningForm(submitted)
     contractors = queries.list_contractors()
-    named = [
-        one.credit_code for one in contractors if rules.fold_name(one.name) == rules.fold_name(row.contractor)
+    matching_codes = [
+        contractor.credit_code
+        for contractor in contractors
+        if rules.fold_name(contractor.name) == rules.fold_name(row.contractor)
     ]
-    form = ContractOpeningForm(submitted, contractor=named[0] if len(named) == 1 else "")
+    form = ContractOpeningForm(submitted, contractor=matching_codes[0] if len(matching_codes) == 1 else "")
     if row.kind == "service":  # no warranty period would ever release it
         del form.retention
     form.contractor.choices = [
         SelectChoice("", _("请选择")),
-        *(SelectChoice(one.credit_code, f"{one.name} {one.credit_code}") for one in contractors),
+        *(
+            SelectChoice(contractor.credit_code, f"{contractor.name} {contractor.credit_code}")
+            for contractor in contractors
+        ),
     ]
     return form
 

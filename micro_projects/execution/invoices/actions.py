@@ -39,15 +39,17 @@ def keep(request: PaymentRequest, firm: Contractor, details: Details, now: datet
     db.session.flush()
 
 
-def _require_fitting(request: PaymentRequest, firm: Contractor, details: Details, now: datetime) -> None:
+def _require_fitting(
+    request: PaymentRequest, contractor: Contractor, details: Details, now: datetime
+) -> None:
     """Raise `Refused` if the invoice does not match the contractor and request, or predates the award or repair
     order.
     """
-    whose = (firm.name, firm.credit_code)
-    rules.compare(details, whose, request.invoice_number, request.amount, now.astimezone(ZONE).date())
+    seller = (contractor.name, contractor.credit_code)
+    rules.compare(details, seller, request.invoice_number, request.amount, now.astimezone(ZONE).date())
     awarded = queries.find_assignment_date(request)
-    early = rules.BEFORE_AWARD if request.mending_id is None else rules.BEFORE_MENDING
-    require(details.issued_on >= awarded, early, day=awarded)
+    too_early_error = rules.BEFORE_AWARD if request.mending_id is None else rules.BEFORE_MENDING
+    require(details.issued_on >= awarded, too_early_error, day=awarded)
 
 
 def correct(
@@ -60,8 +62,8 @@ def correct(
     require(invoice is not None and not invoice.is_read, rules.NOT_TYPED)
     require(reason.strip(), REASON_NEEDED)
     _require_fitting(request, queries.firm(request), details, now)
-    typed = {"issued_on": details.issued_on, "tax": details.tax, "reason": reason.strip()}
-    db.session.add(InvoiceCorrection(payment_id=request.id, **typed, by_id=by.id, at=now))
+    values = {"issued_on": details.issued_on, "tax": details.tax, "reason": reason.strip()}
+    db.session.add(InvoiceCorrection(payment_id=request.id, **values, by_id=by.id, at=now))
     db.session.flush()
     journal.write_audit_entry(by, "project.correct_invoice", project.ref, now, number=request.number)
 

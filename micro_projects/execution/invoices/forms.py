@@ -38,8 +38,8 @@ def prepare_invoice(stream: IO[bytes]) -> Prepared:
         return preparing.prepare(stream)
     body = stream.read(MOST_BYTES + 1)
     require(len(body) <= MOST_BYTES, TOO_BIG)
-    _, own = read(body)
-    return preparing.prepare_as(OFD if own.startswith(b"PK") else XML, own)
+    _, invoice_bytes = read(body)
+    return preparing.prepare_as(OFD if invoice_bytes.startswith(b"PK") else XML, invoice_bytes)
 
 
 class InvoiceField(UploadField):
@@ -97,15 +97,15 @@ class RequestPayment(Form):
         Returns False if any field was filled in, so that the user sees and confirms the values first.
         """
         valid = super().validate(extra_validators)
-        said = self.invoice.said
-        if said is not None:
-            read_ = {
-                "number": said.number,
-                "issued_on": said.issued_on,
-                "tax": said.tax,
-                "amount": said.total,
+        parsed = self.invoice.said
+        if parsed is not None:
+            parsed_values = {
+                "number": parsed.number,
+                "issued_on": parsed.issued_on,
+                "tax": parsed.tax,
+                "amount": parsed.total,
             }
-            for name, value in read_.items():
+            for name, value in parsed_values.items():
                 field = self[name]
                 if field.data is None or field.data == "":
                     field.data, field.errors, self.is_filled = value, [], True

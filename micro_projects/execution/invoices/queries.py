@@ -73,10 +73,10 @@ def read_buyer(known: Known) -> Buyer:
     if file is None:
         return Buyer()
     try:
-        said, _ = read(storage.read(file.token, "document"))
+        parsed, _ = read(storage.read(file.token, "document"))
     except (FileNotFoundError, Refused):
         return Buyer()
-    return Buyer(said.buyer, said.buyer_code)
+    return Buyer(parsed.buyer, parsed.buyer_code)
 
 
 def find_paying_bodies(path: str) -> list[PayingBody]:
@@ -149,6 +149,6 @@ def register(path: str, since: datetime, until: datetime) -> Sequence[Registered
         )
         .order_by(PaymentRequest.id)
     )
-    found = (Registered(*row) for row in db.session.execute(query))
-    newest = {(one.request.invoice_issuer, one.request.invoice_number): one for one in found}
-    return sorted(newest.values(), key=lambda one: one.request.id)
+    entries = (Registered(*row) for row in db.session.execute(query))
+    newest = {(entry.request.invoice_issuer, entry.request.invoice_number): entry for entry in entries}
+    return sorted(newest.values(), key=lambda entry: entry.request.id)

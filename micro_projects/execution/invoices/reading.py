@@ -78,43 +78,43 @@ def read(body: bytes) -> tuple[Said, bytes]:
         if not body.startswith(b"PK"):
             require(len(body) <= LARGEST_PART, NOT_AN_INVOICE)
             return _said(_texts(parse(body)[1])), body
-        with ZipFile(BytesIO(body)) as parts:
-            if any(one.filename == "OFD.xml" for one in _listed(parts)):
-                return _of_ofd(parts), body
-            return _of_package(parts)
-    except (BadZipFile, zlib.error, EOFError, RuntimeError, NotImplementedError, ValueError) as broken:
-        raise Refused(NOT_AN_INVOICE) from broken
+        with ZipFile(BytesIO(body)) as archive:
+            if any(member.filename == "OFD.xml" for member in _listed(archive)):
+                return _of_ofd(archive), body
+            return _of_package(archive)
+    except (BadZipFile, zlib.error, EOFError, RuntimeError, NotImplementedError, ValueError) as error:
+        raise Refused(NOT_AN_INVOICE) from error
     except Refused as refused:
         if refused.refusal is RED_INVOICE:
             raise
         raise Refused(NOT_AN_INVOICE) from refused
 
 
-def _listed(parts: ZipFile) -> list[ZipInfo]:
+def _listed(archive: ZipFile) -> list[ZipInfo]:
     """Return the archive's entries; raises `Refused` if there are more than `MOST_PARTS`."""
-    listed = parts.infolist()
-    require(len(listed) <= MOST_PARTS, NOT_AN_INVOICE)
-    return listed
+    members = archive.infolist()
+    require(len(members) <= MOST_PARTS, NOT_AN_INVOICE)
+    return members
 
 
-def _part(parts: ZipFile, one: ZipInfo) -> bytes:
+def _part(archive: ZipFile, member: ZipInfo) -> bytes:
     """Return a ZIP member's bytes; raise `Refused` rather than unpack more than `LARGEST_PART`."""
-    with parts.open(one) as stream:
+    with archive.open(member) as stream:
         body = stream.read(LARGEST_PART + 1)
     require(len(body) <= LARGEST_PART, NOT_AN_INVOICE)
     return body
 
 
-def _of_package(parts: ZipFile) -> tuple[Said, bytes]:
+def _of_package(archive: ZipFile) -> tuple[Said, bytes]:
     """Return the fields and bytes of the first invoice in a ZIP, preferring the original XML to the OFD."""
-    wanted = [
-        one
-        for end in (".xml", ".xbrl", ".ofd")
-        for one in _listed(parts)
-        if one.filename.lower().endswith(end)
+    candidates = [
+        member
+        for suffix in (".xml", ".xbrl", ".ofd")
+        for member in _listed(archive)
+        if member.filename.lower().endswith(suffix)
     ]
-    for one in wanted[:4]:
-        body = _part(parts, one)
+    for member in candidates[:4]:
+        body = _part(archive, member)
         try:
             if not body.startswith(b"PK"):
                 return _said(_texts(parse(body)[1])), body
@@ -128,81 +128,83 @@ def _of_package(parts: ZipFile) -> tuple[Said, bytes]:
     raise Refused(NOT_AN_INVOICE)
 
 
-def _of_ofd(parts: ZipFile) -> Said:
+def _of_ofd(archive: ZipFile) -> Said:
     """Extract the invoice fields from an OFD archive's embedded XML, or else from its tagged page text.
 
     Raises `Refused` if it is not an invoice or is a credit note.
     """
-    listed = _listed(parts)
-    original = next((one for one in listed if one.filename.endswith("/original_invoice.xml")), None)
+    members = _listed(archive)
+    original = next((member for member in members if member.filename.endswith("/original_invoice.xml")), None)
     if original is not None:
-        return _said(_texts(parse(_part(parts, original))[1]))
-    attached = [one for one in listed if re.search(r"/Attachs/[^/]+\.(xml|xbrl)$", one.filename)]
-    for one in attached[:4]:
+        return _said(_texts(parse(_part(archive, original))[1]))
+    attached = [member for member in members if re.search(r"/Attachs/[^/]+\.(xml|xbrl)$", member.filename)]
+    for member in attached[:4]:
         try:
-            root = parse(_part(parts, one))[1]
+            root = parse(_part(archive, member))[1]
             if root.name == "xbrl":
                 return _said(_texts(root))
         except Refused as refused:
             if refused.refusal is RED_INVOICE:
                 raise
-    tags = next((one for one in listed if one.filename.endswith("/Tags/CustomTag.xml")), None)
+    tags = next((member for member in members if member.filename.endswith("/Tags/CustomTag.xml")), None)
     require(tags is not None, NOT_AN_INVOICE)
     assert tags is not None
-    pages = [one for one in listed if re.search(r"/Pages/[^/]+/Content\.xml$", one.filename)]
-    written: dict[str, str] = {}
+    pages = [member for member in members if re.search(r"/Pages/[^/]+/Content\.xml$", member.filename)]
+    texts_by_id: dict[str, str] = {}
     for page in pages[:3]:  # The fields needed are on the first page.
-        for element in _every(parse(_part(parts, page))[1]):
+        for element in _every(parse(_part(archive, page))[1]):
             if element.name == "TextObject":
-                written.setdefault(element.attributes.get("ID", ""), "".join(_codes(element)))
-    found: dict[str, str] = {}
-    for element in _every(parse(_part(parts, tags))[1]):
-        text = "".join(written.get(one.text, "") for one in element.all("ObjectRef"))
+                texts_by_id.setdefault(element.attributes.get("ID", ""), "".join(_codes(element)))
+    texts: dict[str, str] = {}
+    for element in _every(parse(_part(archive, tags))[1]):
+        text = "".join(texts_by_id.get(reference.text, "") for reference in element.all("ObjectRef"))
         if text:
-            found.setdefault(element.name, text)
-    return _said(found)
+            texts.setdefault(element.name, text)
+    return _said(texts)
 
 
 def _codes(text: Element) -> Iterator[str]:
     """Yield the text fragments of an OFD text object."""
-    return (one.text for one in text.all("TextCode"))
+    return (fragment.text for fragment in text.all("TextCode"))
 
 
 def _every(element: Element) -> Iterator[Element]:
     """Yield the element and all its descendants in document order, without recursion."""
-    waiting = [element]
-    while waiting:
-        one = waiting.pop()
-        yield one
-        waiting.extend(reversed(one.parts))
+    stack = [element]
+    while stack:
+        current = stack.pop()
+        yield current
+        stack.extend(reversed(current.parts))
 
 
 def _texts(root: Element) -> dict[str, str]:
     """Return the first non-empty text of each element name in the tree."""
-    found: dict[str, str] = {}
-    for one in _every(root):
-        if one.text:
-            found.setdefault(one.name, one.text)
-    return found
+    texts: dict[str, str] = {}
+    for element in _every(root):
+        if element.text:
+            texts.setdefault(element.name, element.text)
+    return texts
 
 
 def _said(texts: dict[str, str]) -> Said:
     """Build the invoice fields from element texts. Raises `Refused` if a mandatory field is missing."""
-    told = {field: next((texts[n] for n in names if n in texts), "") for field, names in FIELDS.items()}
-    day = re.match(r"(\d{4})\D?(\d{1,2})\D?(\d{1,2})", told["on"])
-    require(day and told["number"] and told["total"] and told["seller"], NOT_AN_INVOICE)
+    values = {
+        field: next((texts[name] for name in names if name in texts), "") for field, names in FIELDS.items()
+    }
+    day = re.match(r"(\d{4})\D?(\d{1,2})\D?(\d{1,2})", values["on"])
+    require(day and values["number"] and values["total"] and values["seller"], NOT_AN_INVOICE)
     assert day is not None
-    require(not _NEGATIVE.match(told["total"]), RED_INVOICE)
+    require(not _NEGATIVE.match(values["total"]), RED_INVOICE)
     # Tax-exempt invoices show *** or 免税.
-    tax = Money.parse(told["tax"]) if re.search(r"\d", told["tax"]) else ZERO
+    tax = Money.parse(values["tax"]) if re.search(r"\d", values["tax"]) else ZERO
     year, month, of_month = (int(part) for part in day.groups())
     return Said(
-        re.sub(r"\s", "", told["number"]),
+        re.sub(r"\s", "", values["number"]),
         date(year, month, of_month),
-        told["seller"],
-        told["seller_code"],
-        Money.parse(told["total"]),
+        values["seller"],
+        values["seller_code"],
+        Money.parse(values["total"]),
         tax,
-        told["buyer"],
-        told["buyer_code"],
+        values["buyer"],
+        values["buyer_code"],
     )

@@ -73,14 +73,14 @@ def compare(details: Details, firm: tuple[str, str], number: str, amount: Money,
 
     `firm` is the contractor's (name, credit code).
     """
-    said, (name, code) = details.said, firm
-    if said is not None:
-        theirs, ours = (said.seller_code, code) if said.seller_code else (said.seller, name)
-        own = invoice_number(theirs) == invoice_number(ours)
-        require(own, OTHER_SELLER, seller=said.seller, code=said.seller_code or "—", firm=name)
-        require(invoice_number(said.number) == number, OTHER_NUMBER, said=said.number, typed=number)
-        require(said.total == amount, OTHER_SUM, total=said.total, amount=amount)
-        require((said.issued_on, said.tax) == (details.issued_on, details.tax), OTHER_DETAILS)
+    parsed, (name, code) = details.said, firm
+    if parsed is not None:
+        on_invoice, expected = (parsed.seller_code, code) if parsed.seller_code else (parsed.seller, name)
+        seller_matches = invoice_number(on_invoice) == invoice_number(expected)
+        require(seller_matches, OTHER_SELLER, seller=parsed.seller, code=parsed.seller_code or "—", firm=name)
+        require(invoice_number(parsed.number) == number, OTHER_NUMBER, said=parsed.number, typed=number)
+        require(parsed.total == amount, OTHER_SUM, total=parsed.total, amount=amount)
+        require((parsed.issued_on, parsed.tax) == (details.issued_on, details.tax), OTHER_DETAILS)
     require(details.issued_on <= today, NOT_YET_ISSUED)
     require(details.tax < amount, TAX_TOO_HIGH)
 
@@ -105,8 +105,8 @@ class PayingBody:
 
     def matches(self, buyer: str) -> bool:
         """Return whether `buyer` is the account holder or the area's office, as in 深圳市青禾区福田坊街道办事处."""
-        *above, own = (re.escape(plain_name(place)) for place in self.places)
-        official = _REGION + "".join(f"(?:{place})?" for place in above) + own + _OFFICE
+        *parent_names, area_name = (re.escape(plain_name(place)) for place in self.places)
+        official = _REGION + "".join(f"(?:{place})?" for place in parent_names) + area_name + _OFFICE
         name = plain_name(buyer)
         return name == plain_name(self.holder) or re.fullmatch(official, name) is not None
 

@@ -48,7 +48,7 @@ def correct_invoice(code: str, number: int) -> Any:
     project, form = projects.project(code), CorrectInvoice()
     request = projects.payment(project.id, number)
 
-    def do(at: datetime) -> None:
+    def apply_correction(at: datetime) -> None:
         """Correct the invoice's date and tax with the submitted values."""
         details = Details(form.issued_on.data, form.tax.data or ZERO)
         actions.correct(get_actor(), project, request, details, form.reason.data or "", at)
@@ -57,7 +57,7 @@ def correct_invoice(code: str, number: int) -> Any:
         project,
         "project.complete_invoice",
         form,
-        do,
+        apply_correction,
         title=_("更正第%(n)d号请款的发票", n=number),
         lede=_(
             "发票%(number)s，金额%(sum)s。请照发票填写。", number=request.invoice_number, sum=request.amount

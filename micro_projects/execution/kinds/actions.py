@@ -40,7 +40,7 @@ def record_lines(
         require(first <= line.delivered_on <= today and line.quantity > 0, rules.WRONG_LINE, title=line.title)
         db.session.add(DeliveryLine(project_id=project.id, evidence_id=evidence.id, **line._asdict()))
     db.session.flush()
-    if all(one.state != "planned" for one in projects.milestones(contract.id)):
+    if all(milestone.state != "planned" for milestone in projects.milestones(contract.id)):
         require(queries.list_lines(contract), rules.LINES_NEEDED[kind])
         require(kind != "service" or queries.list_photos(contract), rules.PHOTO_NEEDED)
     if not lines:
@@ -49,12 +49,12 @@ def record_lines(
     message = build_message(
         DELIVERED[kind], code=project.code, title=project.title, count=len(lines), total=total
     )
-    counted = "attendance" if kind == "service" else "quantity"
+    count_key = "attendance" if kind == "service" else "quantity"
     rows = [
         {
             "delivered_on": line.delivered_on.isoformat(),
             "title": mark_user_text(line.title),
-            counted: line.quantity,
+            count_key: line.quantity,
         }
         for line in lines
     ]

@@ -66,8 +66,8 @@ def deliver(
     waiting.open_task(
         project, "inspect", "supervisor", now, due=due, ref_id=milestone.id, title=milestone.title
     )
-    words = build_message(DELIVERED, title=project.title, milestone=milestone.title, at=due)
-    inbox.send_notification(parties.supervisors(project), words, url(project), now)
+    message = build_message(DELIVERED, title=project.title, milestone=milestone.title, at=due)
+    inbox.send_notification(parties.supervisors(project), message, url(project), now)
     return evidence
 
 
@@ -100,9 +100,9 @@ def inspect(
     mark_inspected(by, project, milestone, text, file_id, now)
     due = places.due_after(now, pack_of(project).verify_days)
     waiting.open_task(project, "verify", "worker", now, due=due, ref_id=milestone.id, title=milestone.title)
-    workers = [h.person_id for h in people.holders(project.path, now, ("worker",))]
-    words = build_message(INSPECTED, title=project.title, milestone=milestone.title, at=due)
-    inbox.send_notification(workers, words, url(project), now)
+    workers = [holder.person_id for holder in people.holders(project.path, now, ("worker",))]
+    message = build_message(INSPECTED, title=project.title, milestone=milestone.title, at=due)
+    inbox.send_notification(workers, message, url(project), now)
 
 
 def mark_inspected(
@@ -151,7 +151,7 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
     milestone.verified_at, milestone.verified_by = now, by.id
     apply_transition(milestone, MILESTONE, "verify", by=by, at=now, project=project.id)
     percent = queries.progress(milestone.contract_id)
-    words = build_message(
+    message = build_message(
         DONE, code=project.code, title=project.title, milestone=milestone.title, percent=percent
     )
     facts = {
@@ -160,16 +160,18 @@ def mark_verified(by: Actor, project: Project, milestone: Milestone, text: str, 
         "weight": milestone.weight,
         **evidence_queries.fingerprints(milestone.id),
     }
-    disclose(project, "milestone", words, now, facts)
+    disclose(project, "milestone", message, now, facts)
 
 
 def _tell_to_ask(project: Project, milestone: Milestone, now: datetime) -> None:
     """Notify the contractor that payment for the milestone may be requested, if anything is payable."""
     amount = payment_conditions.payable_now(project, milestone, now)
     if amount > ZERO:
-        words = build_message(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
-        firm = award_queries.firm_person(db.session.get_one(Contract, milestone.contract_id).contractor_id)
-        inbox.send_notification([firm], words, f"{url(project)}/payments/new", now)
+        message = build_message(MAY_ASK, title=project.title, milestone=milestone.title, amount=amount)
+        representative_id = award_queries.firm_person(
+            db.session.get_one(Contract, milestone.contract_id).contractor_id
+        )
+        inbox.send_notification([representative_id], message, f"{url(project)}/payments/new", now)
 
 
 def _check(
@@ -208,13 +210,13 @@ def _return(
         ref_id=milestone.id,
         title=milestone.title,
     )
-    words = build_message(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
-    firm = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
-    inbox.send_notification([firm], words, url(project), now)
-    words = build_message(
+    message = build_message(RETURNED, title=project.title, milestone=milestone.title, reason=reason)
+    representative_id = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
+    inbox.send_notification([representative_id], message, url(project), now)
+    message = build_message(
         NOT_PASSED, code=project.code, title=project.title, milestone=milestone.title, reason=reason
     )
-    disclose(project, "milestone_returned", words, now, {"milestone": milestone.number})
+    disclose(project, "milestone_returned", message, now, {"milestone": milestone.number})
     if untrue:
         suspend(by, project, "false_evidence", reason, now)
 
@@ -246,10 +248,17 @@ def disclose_progress(by: Actor, project: Project, start: datetime, end: datetim
     facts = {
         "as_of": now.isoformat(),
         "late": [
-            {"due_at": w.due_at.isoformat() if w.due_at else None, "holder": w.holder, "what": w.what}
-            for w in month.late
+            {
+                "due_at": task.due_at.isoformat() if task.due_at else None,
+                "holder": task.holder,
+                "what": task.what,
+            }
+            for task in month.late
         ],
-        "milestones": [{"number": m.number, "state": m.state, "weight": m.weight} for m in month.milestones],
+        "milestones": [
+            {"number": milestone.number, "state": milestone.state, "weight": milestone.weight}
+            for milestone in month.milestones
+        ],
         "month": f"{start:%Y-%m}",
         "paid": month.paid.fen,
         "paid_this_month": month.paid_now.fen,

@@ -38,8 +38,8 @@ def add(
     The photo's GPS position from `told` is stored only if `show_spot` is set.
     """
     _permit(by, project, milestone)
-    have = len(evidence_queries.gathered(milestone.id))
-    require(have < MOST, refusals.ENOUGH_FILES, most=MOST)
+    file_count = len(evidence_queries.gathered(milestone.id))
+    require(file_count < MOST, refusals.ENOUGH_FILES, most=MOST)
     file = file_actions.attach_file(
         by, prepared, project.ref, project.place_id, project.path, alt, now, public=False
     )
@@ -80,9 +80,9 @@ def _permit(by: Actor, project: Project, milestone: Milestone) -> None:
 
 def hand_in(evidence: Evidence) -> list[File]:
     """Attach the milestone's draft files to the submitted evidence, make them public and return them."""
-    handed = []
+    submitted = []
     for row, file in evidence_queries.gathered(evidence.milestone_id):
         row.evidence_id, file.public = evidence.id, True
-        handed.append(file)
+        submitted.append(file)
     db.session.flush()
-    return handed
+    return submitted

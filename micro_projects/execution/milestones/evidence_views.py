@@ -32,19 +32,24 @@ def deliver(code: str, number: int) -> Any:
     project = queries.project(code)
     require_theirs(project, "project.deliver")
     form = Deliver() if project.paperwork == "works" else DeliverLines(project.paperwork)
-    one = queries.milestone(project.id, number)
-    attached = evidence_queries.gathered(one.id)
+    milestone = queries.milestone(project.id, number)
+    attached = evidence_queries.gathered(milestone.id)
     return handle_project_form(
         project,
         "project.deliver",
         form,
         lambda at: milestone_actions.deliver(
-            get_actor(), project, one, form.text.data or "", at, form.read_lines() if "lines" in form else ()
+            get_actor(),
+            project,
+            milestone,
+            form.text.data or "",
+            at,
+            form.read_lines() if "lines" in form else (),
         ),
-        title=_("提交节点“%(title)s”", title=one.title),
+        title=_("提交节点“%(title)s”", title=milestone.title),
         states=("executing",),
         template="execution/milestones/deliver.html",
-        milestone=one,
+        milestone=milestone,
         attached=attached,
         used=evidence_queries.used_before(attached),
         adding=EvidenceForm(formdata=None),
@@ -57,28 +62,32 @@ def deliver(code: str, number: int) -> Any:
 def add_file(code: str, number: int) -> Any:
     """Show and handle the form for adding a photo or document to a milestone's draft evidence."""
     project, form = queries.project(code), EvidenceForm()
-    one = queries.milestone(project.id, number)
+    milestone = queries.milestone(project.id, number)
     require_theirs(project, "project.deliver")
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the form for uploading an evidence file, with any error."""
         return render_template(
             "execution/milestones/add_file.html",
             project=project,
             code=code,
-            milestone=one,
+            milestone=milestone,
             form=form,
             extra=format_refusal_lines(refused),
         )
 
-    def do(at: datetime) -> None:
+    def attach_upload(at: datetime) -> None:
         """Attach the uploaded file to the milestone's evidence."""
         assert form.file.prepared is not None  # The field is required.
-        added = (form.alt.data or "", form.file.told, form.spot.data)
-        milestone_evidence_actions.add(get_actor(), project, one, form.file.prepared, *added, at)
+        details = (form.alt.data or "", form.file.told, form.spot.data)
+        milestone_evidence_actions.add(get_actor(), project, milestone, form.file.prepared, *details, at)
 
     return handle_form(
-        form, do, page, url_for("projects.deliver", code=code, number=number), within=begin_create
+        form,
+        attach_upload,
+        render_page,
+        url_for("projects.deliver", code=code, number=number),
+        within=begin_create,
     )
 
 
@@ -88,7 +97,7 @@ def withdraw_file(code: str, number: int, token: str) -> Any:
     """Remove a file from a milestone's draft evidence and redirect to the submission page."""
     forget_submissions()
     project = queries.project(code)
-    one = queries.milestone(project.id, number)
+    milestone = queries.milestone(project.id, number)
     with begin_write() as at:
-        milestone_evidence_actions.withdraw(get_actor(), project, one, token, at)
+        milestone_evidence_actions.withdraw(get_actor(), project, milestone, token, at)
     return redirect(url_for("projects.deliver", code=code, number=number), 303)

@@ -77,43 +77,57 @@ def plan(contract: Contract, milestones: Sequence[Milestone], now: datetime) -> 
     For paused work, pass the time of the pause as `now` so that delays do not grow.
     """
     today = now.astimezone(ZONE).date()
-    done = {m.id: m.verified_at.astimezone(ZONE).date() for m in milestones if m.verified_at}
-    running = any(m.state in ("planned", "delivered", "inspected") for m in milestones)
-    days = [contract.ends_on, *(m.due_on for m in milestones), *done.values(), *([today] if running else [])]
+    verified_on = {
+        milestone.id: milestone.verified_at.astimezone(ZONE).date()
+        for milestone in milestones
+        if milestone.verified_at
+    }
+    running = any(milestone.state in ("planned", "delivered", "inspected") for milestone in milestones)
+    days = [
+        contract.ends_on,
+        *(milestone.due_on for milestone in milestones),
+        *verified_on.values(),
+        *([today] if running else []),
+    ]
     begins, ends = contract.starts_on, max(contract.starts_on + timedelta(days=1), *days)
     length = (ends - begins).days
 
-    def at(day: date) -> float:
+    def get_position(day: date) -> float:
         """Return a date's position on the timeline, clamped to 0-100 percent."""
         return round(100 * min(max((day - begins).days, 0), length) / length, 2)
 
-    def stretch(since: date, until: date) -> Stretch | None:
+    def build_bar(since: date, until: date) -> Stretch | None:
         """Return the timeline bar between two dates, or None if the period is empty."""
-        return Stretch(at(since), round(at(until) - at(since), 2)) if until > since else None
+        return (
+            Stretch(get_position(since), round(get_position(until) - get_position(since), 2))
+            if until > since
+            else None
+        )
 
-    rows, before = [], begins
-    for m in milestones:
-        signed = m.planned_on or m.due_on
-        reached = done.get(m.id, today)
-        counts = m.state != "dropped"
+    rows, previous_due = [], begins
+    for milestone in milestones:
+        original_due = milestone.planned_on or milestone.due_on
+        reached = verified_on.get(milestone.id, today)
+        is_active = milestone.state != "dropped"
         rows.append(
             Row(
-                m,
-                stretch(min(before, signed), signed) or Stretch(at(signed), 1),
-                stretch(signed, m.due_on),
-                stretch(m.due_on, reached) if counts else None,
-                at(reached) if m.id in done else None,
-                count_days_late(m.due_on, m.verified_at or now) if counts else 0,
+                milestone,
+                build_bar(min(previous_due, original_due), original_due)
+                or Stretch(get_position(original_due), 1),
+                build_bar(original_due, milestone.due_on),
+                build_bar(milestone.due_on, reached) if is_active else None,
+                get_position(reached) if milestone.id in verified_on else None,
+                count_days_late(milestone.due_on, milestone.verified_at or now) if is_active else 0,
             )
         )
-        before = signed
-    return Plan(begins, ends, at(today) if running and today >= begins else None, rows)
+        previous_due = original_due
+    return Plan(begins, ends, get_position(today) if running and today >= begins else None, rows)
 
 
 def shortened(rows: Sequence[Row], most: int) -> list[Row]:
     """Return at most `most` timeline rows in order, preferring late, then upcoming, then recently finished ones."""
-    ahead = [r for r in rows if not r.is_late and r.milestone.state not in ("verified", "dropped")]
-    over = [r for r in rows if r.milestone.state in ("verified", "dropped")]
-    chosen = [*(r for r in rows if r.is_late), *ahead, *reversed(over)][:most]
-    numbers = {r.milestone.id for r in chosen}
-    return [r for r in rows if r.milestone.id in numbers]
+    upcoming = [row for row in rows if not row.is_late and row.milestone.state not in ("verified", "dropped")]
+    finished = [row for row in rows if row.milestone.state in ("verified", "dropped")]
+    chosen = [*(row for row in rows if row.is_late), *upcoming, *reversed(finished)][:most]
+    chosen_ids = {row.milestone.id for row in chosen}
+    return [row for row in rows if row.milestone.id in chosen_ids]

@@ -61,12 +61,12 @@ def shown(milestone_id: int) -> Sequence[Shown]:
     for row in db.session.execute(*_attached(milestone_id)):
         attached[row[0].evidence_id].append(Attached(*row))
     rows = [
-        Shown(e.at, "evidence", None, e.text, name, None, attached[e.id])
-        for e, name in db.session.execute(*_evidence(milestone_id))
+        Shown(evidence.at, "evidence", None, evidence.text, name, None, attached[evidence.id])
+        for evidence, name in db.session.execute(*_evidence(milestone_id))
     ]
     rows += [
-        Shown(c.at, c.kind, c.passed, c.text, name, photo)
-        for c, name, photo in db.session.execute(*_checks(milestone_id))
+        Shown(check.at, check.kind, check.passed, check.text, name, photo)
+        for check, name, photo in db.session.execute(*_checks(milestone_id))
     ]
     return sorted(rows, key=lambda row: row.at)
 
@@ -114,22 +114,22 @@ def handed_in(milestone_id: int) -> int:
 @built_once
 def _select_handed_in(milestone_id: int) -> Select[int]:
     """Build the query counting evidence submissions for this milestone number across the project's contracts."""
-    this = get_alias(Milestone, "this")
+    current = get_alias(Milestone, "this")
     query = (
         select(func.count())
-        .select_from(this)
-        .join(Milestone, (Milestone.project_id == this.project_id) & (Milestone.number == this.number))
+        .select_from(current)
+        .join(Milestone, (Milestone.project_id == current.project_id) & (Milestone.number == current.number))
         .join(Evidence, Evidence.milestone_id == Milestone.id)
     )
-    return query.where(this.id == milestone_id)
+    return query.where(current.id == milestone_id)
 
 
 def fingerprints(milestone_id: int) -> dict[str, list[str]]:
     """Return the SHA-256 hashes of the latest submission's `photos` and `documents`, for the public log."""
     files = db.session.scalars(*_select_fingerprints(milestone_id)).all()
     return {
-        "documents": [f.sha256.hex() for f in files if not f.is_photo],
-        "photos": [f.sha256.hex() for f in files if f.is_photo],
+        "documents": [file.sha256.hex() for file in files if not file.is_photo],
+        "photos": [file.sha256.hex() for file in files if file.is_photo],
     }
 
 
@@ -159,14 +159,14 @@ def used_before(attached: Iterable[Attached]) -> Mapping[int, Use]:
 
     Photos are compared by content hash.
     """
-    photos = [one.file for one in attached if one.file.is_photo]
+    photos = [attachment.file for attachment in attached if attachment.file.is_photo]
     if not photos:
         return {}
     firsts: dict[bytes, tuple[int, Use]] = {}
     for row in db.session.execute(*_select_used_before([photo.sha256 for photo in photos])):
         firsts.setdefault(row[1], (row[0], Use(*row[2:])))
-    known = ((photo.id, firsts.get(photo.sha256)) for photo in photos)
-    return {file_id: first[1] for file_id, first in known if first and first[0] != file_id}
+    first_uses = ((photo.id, firsts.get(photo.sha256)) for photo in photos)
+    return {file_id: first[1] for file_id, first in first_uses if first and first[0] != file_id}
 
 
 @built_once

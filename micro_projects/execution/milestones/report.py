@@ -61,7 +61,7 @@ class Month:
     @property
     def percent(self) -> int:
         """The percentage of the work that is verified."""
-        return rules.progress([(m.weight, m.state) for m in self.milestones])
+        return rules.progress([(milestone.weight, milestone.state) for milestone in self.milestones])
 
 
 def report(month: Month) -> Sentence:
@@ -79,19 +79,23 @@ def report(month: Month) -> Sentence:
 
 def _names(milestones: Sequence[Milestone]) -> dict[str, list[str]]:
     """Return the milestones' quoted titles as a list parameter for a message."""
-    return {"names": [f"“{m.title}”" for m in milestones]}
+    return {"names": [f"“{milestone.title}”" for milestone in milestones]}
 
 
 def _work(month: Month) -> Iterator[Sentence]:
     """Yield the sentences on the month's progress: milestones verified or submitted, a pause or a missing report."""
-    done = [m for m in month.milestones if m.verified_at and month.since <= m.verified_at < month.until]
-    shown = [m for m in month.milestones if m.state in ("delivered", "inspected")]
-    if done:
-        yield build_message(DONE, names=_names(done), percent=month.percent)
+    verified = [
+        milestone
+        for milestone in month.milestones
+        if milestone.verified_at and month.since <= milestone.verified_at < month.until
+    ]
+    submitted = [milestone for milestone in month.milestones if milestone.state in ("delivered", "inspected")]
+    if verified:
+        yield build_message(DONE, names=_names(verified), percent=month.percent)
     else:
         yield build_message(NOT_DONE, percent=month.percent)
-    if shown:
-        yield build_message(SHOWN, names=_names(shown))
+    if submitted:
+        yield build_message(SHOWN, names=_names(submitted))
     if month.pause:
         since = month.pause.at.astimezone(month.since.tzinfo).date()
         text = STANDS if month.project.paperwork == "works" else PAUSED
@@ -103,9 +107,9 @@ def _work(month: Month) -> Iterator[Sentence]:
 def _late(month: Month) -> Iterator[Sentence]:
     """Yield a sentence for each of up to `MOST_LATE` overdue tasks, then one counting the rest."""
     for wait in month.late[:MOST_LATE]:
-        what = build_message(rules.WAITS[wait.what], title=wait.title)
+        task_name = build_message(rules.WAITS[wait.what], title=wait.title)
         holder = build_message(rules.HOLDERS[rules.held_by(wait.what, wait.holder, month.project.purchase)])
-        yield build_message(LATE, what=what, holder=holder, due=wait.due_at)
+        yield build_message(LATE, what=task_name, holder=holder, due=wait.due_at)
     if len(month.late) > MOST_LATE:
         yield build_message(MORE_LATE, more=len(month.late) - MOST_LATE)
 
@@ -121,10 +125,17 @@ def _money(month: Month) -> Sentence:
 def _next(month: Month) -> Iterator[Sentence]:
     """Yield the sentence on what comes next: the project's current stage, its next milestone or acceptance."""
     late = {wait.ref_id for wait in month.late if wait.what == "deliver"}
-    ahead = next((m for m in month.milestones if m.state == "planned" and m.id not in late), None)
+    upcoming = next(
+        (
+            milestone
+            for milestone in month.milestones
+            if milestone.state == "planned" and milestone.id not in late
+        ),
+        None,
+    )
     if month.project.state in IN_STATE:
         yield build_message(IN_STATE[month.project.state])
-    elif ahead is not None:
-        yield build_message(NEXT, name=ahead.title, day=on(ahead.due_on))
+    elif upcoming is not None:
+        yield build_message(NEXT, name=upcoming.title, day=on(upcoming.due_on))
     elif month.percent == 100:
         yield build_message(NEXT_ACCEPTANCE)

@@ -36,21 +36,21 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("project.read")
 def plan(code: str) -> Any:
     """Show a project's planned and actual timeline, pauses, variations and open tasks."""
-    whole, at = page_queries.load_project_page(code), now()
-    project, contract = whole.project, whole.contract
+    page, at = page_queries.load_project_page(code), now()
+    project, contract = page.project, page.contract
     milestones = queries.milestones(contract.id) if contract else []
     return render_template(
         "execution/milestones/plan.html",
-        whole=whole,
+        whole=page,
         project=project,
-        plan=milestone_plan.plan(contract, milestones, whole.pause.at if whole.pause else at)
+        plan=milestone_plan.plan(contract, milestones, page.pause.at if page.pause else at)
         if contract
         else None,
-        done=rules.progress([(m.weight, m.state) for m in milestones]),
+        done=rules.progress([(item.weight, item.state) for item in milestones]),
         pauses=queries.pauses(project.id),
         variations=queries.variations(project.id),
         waits=[pages.wait_shown(wait, at, project.purchase) for wait in queries.waits(project.id)],
-        steps=pages.course(whole),
+        steps=pages.course(page),
         milestone_states=MILESTONE_STATES,
         variation_states=VARIATION_STATES,
         lapses=LAPSES,
@@ -64,19 +64,19 @@ def milestone(code: str, number: int) -> Any:
 
     With the `photo` query argument, show it under the contract in which that photo first appeared.
     """
-    whole, photo = page_queries.load_project_page(code), request.args.get("photo")
-    one = evidence_queries.first_with(whole.project.id, number, photo) if photo else None
-    one = one or queries.milestone_of(whole.contract.id if whole.contract else 0, number)
-    shown = evidence_queries.shown(one.id)
-    attached = [file for row in shown for file in row.files]
+    page, photo = page_queries.load_project_page(code), request.args.get("photo")
+    milestone_row = evidence_queries.first_with(page.project.id, number, photo) if photo else None
+    milestone_row = milestone_row or queries.milestone_of(page.contract.id if page.contract else 0, number)
+    history = evidence_queries.shown(milestone_row.id)
+    attached = [file for row in history for file in row.files]
     return render_template(
         "execution/milestones/milestone.html",
-        whole=whole,
-        project=whole.project,
-        milestone=one,
-        shown=shown,
+        whole=page,
+        project=page.project,
+        milestone=milestone_row,
+        shown=history,
         used=evidence_queries.used_before(attached),
-        taken_on_map=_on_map(whole.project, attached),
+        taken_on_map=_on_map(page.project, attached),
         states=MILESTONE_STATES,
     )
 
@@ -90,13 +90,13 @@ def _on_map(project: Project, attached: Sequence[Attached]) -> Any:
     if map_ is None:
         return None
     box = map_.drawing.to
-    there = [(*box.place(lon, lat), file) for lon, lat, file in spots]
-    inside = [(x, y, file) for x, y, file in there if 0 <= x <= box.width and 0 <= y <= box.height]
+    positions = [(*box.place(lon, lat), file) for lon, lat, file in spots]
+    inside = [(x, y, file) for x, y, file in positions if 0 <= x <= box.width and 0 <= y <= box.height]
     dots = [
         Dot(n, file.alt, url_for("files.photo", token=file.token, width=960), x, y)
         for n, (x, y, file) in enumerate(inside, 1)
     ]
-    return {"map": map_, "dots": dots, "elsewhere": len(there) - len(inside)}
+    return {"map": map_, "dots": dots, "elsewhere": len(positions) - len(inside)}
 
 
 @bp.route("/projects/<code>/milestones/<int:number>/inspect", methods=["GET", "POST"])
@@ -113,37 +113,39 @@ def verify(code: str, number: int) -> Any:
     return _check(code, number, "verify")
 
 
-def _check(code: str, number: int, name: str) -> Any:
-    """Show or process the form for checking a milestone; `name` is "inspect" or "verify"."""
-    project, form = queries.project(code), Inspect() if name == "inspect" else Check()
-    one = queries.milestone(project.id, number)
-    record_version(evidence_queries.handed_in(one.id))
-    shown = evidence_queries.shown(one.id)
+def _check(code: str, number: int, step: str) -> Any:
+    """Show or process the form for checking a milestone; `step` is "inspect" or "verify"."""
+    project, form = queries.project(code), Inspect() if step == "inspect" else Check()
+    milestone_row = queries.milestone(project.id, number)
+    record_version(evidence_queries.handed_in(milestone_row.id))
+    history = evidence_queries.shown(milestone_row.id)
 
-    def do(at: Any) -> None:
+    def record_check(at: Any) -> None:
         """Record the milestone's inspection or verification, unless evidence was submitted after the page was
         loaded.
         """
-        require_unchanged(evidence_queries.handed_in(one.id))
-        said = (form.passed.data == "yes", form.text.data or "", at)
-        if name == "verify":
-            milestone_actions.verify(get_actor(), project, one, *said, untrue=form.untrue.data)
+        require_unchanged(evidence_queries.handed_in(milestone_row.id))
+        arguments = (form.passed.data == "yes", form.text.data or "", at)
+        if step == "verify":
+            milestone_actions.verify(get_actor(), project, milestone_row, *arguments, untrue=form.untrue.data)
             return
         photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
-        milestone_actions.inspect(get_actor(), project, one, *said, photo, untrue=form.untrue.data)
+        milestone_actions.inspect(
+            get_actor(), project, milestone_row, *arguments, photo, untrue=form.untrue.data
+        )
 
-    title = _("查验节点“%(title)s”") if name == "inspect" else _("核实节点“%(title)s”")
+    title = _("查验节点“%(title)s”") if step == "inspect" else _("核实节点“%(title)s”")
     return handle_project_form(
         project,
-        f"project.{name}",
+        f"project.{step}",
         form,
-        do,
-        title=title % {"title": one.title},
+        record_check,
+        title=title % {"title": milestone_row.title},
         template="execution/milestones/check.html",
-        files=name == "inspect",
-        milestone=one,
-        shown=shown,
-        used=evidence_queries.used_before(file for row in shown for file in row.files),
+        files=step == "inspect",
+        milestone=milestone_row,
+        shown=history,
+        used=evidence_queries.used_before(file for row in history for file in row.files),
         back=url_for("projects.milestone", code=code, number=number),
     )
 
@@ -155,22 +157,24 @@ def vary(code: str) -> Any:
     project, form = queries.project(code), Vary()
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
     contract = queries.contract(project.id)
-    milestones = {m.id: m for m in (queries.milestones(contract.id) if contract else [])}
-    form.milestone.choices = [SelectChoice(m.id, f"{m.number}. {m.title}") for m in milestones.values()]
+    milestones = {item.id: item for item in (queries.milestones(contract.id) if contract else [])}
+    form.milestone.choices = [
+        SelectChoice(item.id, f"{item.number}. {item.title}") for item in milestones.values()
+    ]
 
-    def do(at: Any) -> None:
+    def propose_variation(at: Any) -> None:
         """Propose the variation described in the form."""
         sign = {"more": 1, "less": -1, "same": 0}[form.direction.data]
         amount = (form.amount.data or ZERO) * sign
-        one = milestones[form.milestone.data]
-        said = (form.days.data or 0, form.scope.data, form.reason.data or "")
-        variation_actions.propose_variation(get_actor(), project, one, amount, *said, at)
+        milestone_row = milestones[form.milestone.data]
+        arguments = (form.days.data or 0, form.scope.data, form.reason.data or "")
+        variation_actions.propose_variation(get_actor(), project, milestone_row, amount, *arguments, at)
 
     return handle_project_form(
         project,
         "project.propose_variation",
         form,
-        do,
+        propose_variation,
         title=_("提出变更"),
         states=variation_actions.VARIABLE,
         lede=_(
@@ -187,8 +191,8 @@ def decide_variation(code: str) -> Any:
     """Show the open variation and handle the officer's confirmation of it."""
     project, form = queries.project(code), Confirm()
     variation = queries.open_variation(project.id)
-    waits = variation is not None and variation.waits_for_council
-    decidable = variation is not None and variation.state != "noticed" and not waits
+    awaits_council = variation is not None and variation.waits_for_council
+    decidable = variation is not None and variation.state != "noticed" and not awaits_council
     refused = variation_actions.obstacle(project, variation) if variation and decidable else None
     return handle_project_form(
         project,
@@ -202,7 +206,7 @@ def decide_variation(code: str) -> Any:
         title=_("确认变更"),
         template="execution/milestones/variation.html",
         variation=variation,
-        waits=waits,
+        waits=awaits_council,
         decidable=decidable,
         obstacle=translate_refusal(refused.refusal, refused.facts)[0] if refused else "",
         own=variation is not None and variation.proposed_by == get_actor().id,

@@ -76,13 +76,13 @@ def request_payment(
     """
     permit(by, "project.request_payment", project.place_id, project.path)
     require(not project.purchase, NOT_FOR_PURCHASE)
-    firm = parties.firm_of(by, project)
-    contract = _asked_under(project, firm, under, mending)
+    contractor = parties.firm_of(by, project)
+    contract = _asked_under(project, contractor, under, mending)
     require(milestone is None or milestone.contract_id == contract.id, refusals.NO_SUCH_PART)
     require(amount > ZERO, NOTHING_TO_MOVE)
     conditions = payment_conditions.to_request(project, contract, kind, milestone, amount, now, mending)
     payment_conditions.refuse(refusals.NOT_PAYABLE, conditions)
-    papers = invoice_of(firm, contract, kind, *invoice)
+    invoice_data = invoice_of(contractor, contract, kind, *invoice)
     request = PaymentRequest(
         project_id=project.id,
         contract_id=contract.id,
@@ -92,9 +92,9 @@ def request_payment(
         mending_id=mending.id if mending else None,
         amount=amount,
         withheld=rules.withheld(amount, contract.retention) if kind == "milestone" else ZERO,
-        invoice_number=papers.number,
-        used_before=papers.used_before,
-        invoice_issuer=firm.credit_code,
+        invoice_number=invoice_data.number,
+        used_before=invoice_data.used_before,
+        invoice_issuer=contractor.credit_code,
         file_id=file_id,
         requested_by=by.id,
         requested_at=now,
@@ -109,31 +109,34 @@ def request_payment(
     )
     db.session.add(request)
     db.session.flush()
-    if details is not None and not papers.used_before:
-        invoices.keep(request, firm, details, now)
+    if details is not None and not invoice_data.used_before:
+        invoices.keep(request, contractor, details, now)
     forward_request(by, project, request, now)
     return request
 
 
 def _asked_under(
-    project: Project, firm: Contractor, under: Contract | None, mending: Mending | None
+    project: Project, contractor: Contractor, chosen_contract: Contract | None, repair: Mending | None
 ) -> Contract:
     """Return the contract a request falls under: the company's own, or for a repair the one whose retention pays."""
-    if mending is not None:
-        require(mending.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
+    if repair is not None:
+        require(repair.contractor_id == contractor.id, refusals.NOT_YOUR_CONTRACT)
         return require_found(queries.newest_contract(project.id), refusals.NOT_RUNNING)
-    contract = require_found(under or queries.contract_of(project.id, firm.id), refusals.NOT_YOUR_CONTRACT)
+    contract = require_found(
+        chosen_contract or queries.contract_of(project.id, contractor.id), refusals.NOT_YOUR_CONTRACT
+    )
     require(
-        contract.project_id == project.id and contract.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT
+        contract.project_id == project.id and contract.contractor_id == contractor.id,
+        refusals.NOT_YOUR_CONTRACT,
     )
     return contract
 
 
 def forward_request(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Audit a new payment request, close the tasks that awaited it and open the verification task."""
-    what = (request.number, request.amount.fen, request.kind)
+    details = (request.number, request.amount.fen, request.kind)
     journal.write_audit_entry(
-        by, "project.request_payment", project.ref, now, number=what[0], fen=what[1], kind=what[2]
+        by, "project.request_payment", project.ref, now, number=details[0], fen=details[1], kind=details[2]
     )
     if request.mending_id is not None:
         waiting.complete_task(project, "mend", now, request.mending_id)
@@ -142,8 +145,8 @@ def forward_request(by: Actor, project: Project, request: PaymentRequest, now: d
         project, contract, now
     ):
         settlement_actions.all_asked(project, contract, now)
-    for before in payment_queries.reversed_before(request):
-        waiting.complete_task(project, "request_again", now, before)
+    for reversed_id in payment_queries.reversed_before(request):
+        waiting.complete_task(project, "request_again", now, reversed_id)
     if project.purchase and project.state in rules.REPORTED:  # verified when the officer accepts
         return
     due = places.due_after(now, pack_of(project).verify_days)
@@ -157,10 +160,10 @@ def _due(project: Project, milestone: Milestone | None, now: datetime) -> dateti
 
     If that has already passed, allow twice `verify_days` working days from now.
     """
-    pack = pack_of(project)
+    ruleset = pack_of(project)
     since = milestone.delivered_at if milestone and milestone.delivered_at else now
-    due = since + timedelta(days=pack.pay_days)
-    return due if due > now else places.due_after(now, 2 * pack.verify_days)
+    due = since + timedelta(days=ruleset.pay_days)
+    return due if due > now else places.due_after(now, 2 * ruleset.verify_days)
 
 
 def get_verifying_roles(project: Project) -> frozenset[str]:
@@ -221,13 +224,13 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
     request.released_by, request.released_at = by.id, now
     apply_transition(request, PAYMENT, "release", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.complete_task(project, "release_payment", now, request.id)
-    known = {"title": project.title, "number": request.number, "amount": request.amount - request.withheld}
-    words = (
-        build_message(PAYMENT_RELEASED_NET, **known, withheld=request.withheld)
+    params = {"title": project.title, "number": request.number, "amount": request.amount - request.withheld}
+    message = (
+        build_message(PAYMENT_RELEASED_NET, **params, withheld=request.withheld)
         if request.withheld
-        else build_message(PAYMENT_RELEASED, **known)
+        else build_message(PAYMENT_RELEASED, **params)
     )
-    inbox.send_notification([parties.payee(request)], words, url(project), now)
+    inbox.send_notification([parties.payee(request)], message, url(project), now)
     _pay(by, project, request, now)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
@@ -235,9 +238,9 @@ def release_payment(by: Actor, project: Project, request: PaymentRequest, now: d
 def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
     """Post a released payment to the ledger and publish it with who verified and released it."""
     names = people.names([request.verified_by or 0, by.id])
-    three = {"requested": request.requested_by, "verified": request.verified_by, "released": by.id}
+    handlers = {"requested": request.requested_by, "verified": request.verified_by, "released": by.id}
     facts = {
-        "hands": parties.hands(project, three),
+        "hands": parties.hands(project, handlers),
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         "kind": request.kind,
         "number": request.number,
@@ -247,17 +250,22 @@ def _pay(by: Actor, project: Project, request: PaymentRequest, now: datetime) ->
     contract = db.session.get_one(Contract, request.contract_id)
     if contract.ended_at and request.mending_id is None:  # The same company may have signed a later contract.
         facts["contract"] = queries.contracts(project.id).index(contract) + 1
-    known = {"code": project.code, "title": project.title, "amount": request.amount, "number": request.number}
+    params = {
+        "code": project.code,
+        "title": project.title,
+        "amount": request.amount,
+        "number": request.number,
+    }
     if request.kind in KEPT:
-        words = build_message(RETENTION if request.kind == "retention" else MENDED, **known)
-        funds.release_retention(by, project.subject, request.amount, request.id, words, facts, now)
+        message = build_message(RETENTION if request.kind == "retention" else MENDED, **params)
+        funds.release_retention(by, project.subject, request.amount, request.id, message, facts, now)
         return
-    words = (
-        build_message(PAID, **known, withheld=request.withheld)
+    message = (
+        build_message(PAID, **params, withheld=request.withheld)
         if request.withheld
-        else build_message(PAID_WHOLE, **known)
+        else build_message(PAID_WHOLE, **params)
     )
-    funds.pay(by, project.subject, request.amount, request.withheld, request.id, words, facts, now)
+    funds.pay(by, project.subject, request.amount, request.withheld, request.id, message, facts, now)
 
 
 def return_payment(by: Actor, project: Project, request: PaymentRequest, reason: str, now: datetime) -> None:
@@ -273,8 +281,8 @@ def return_payment(by: Actor, project: Project, request: PaymentRequest, reason:
     apply_transition(request, PAYMENT, "return", by=by, at=now, project=project.id)
     waiting.complete_task(project, "verify_payment", now, request.id)
     waiting.complete_task(project, "release_payment", now, request.id)
-    words = build_message(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
-    inbox.send_notification([parties.payee(request)], words, url(project), now)
+    message = build_message(PAYMENT_RETURNED, title=project.title, number=request.number, reason=reason)
+    inbox.send_notification([parties.payee(request)], message, url(project), now)
     contract = db.session.get_one(Contract, request.contract_id)
     if payment_conditions.is_alone(project, contract) and request.kind not in KEPT:
         settlement_actions.let_ask(project, contract, claims.claim(project, contract, now), now)

@@ -38,28 +38,32 @@ def owed_back(project: Project, contract: Contract) -> Money:
     """Return how much of a contract's advance was demanded back and is still owed, net of later reversals."""
     if contract.ended_at:
         return unearned(contract) if payment_queries.advance_owed(project.id, contract.id) else ZERO
-    ending = queries.termination(project.id)
-    return ending.reclaim if ending and ending.reclaim and ending.reclaimed_at is None else ZERO
+    termination = queries.termination(project.id)
+    return (
+        termination.reclaim
+        if termination and termination.reclaim and termination.reclaimed_at is None
+        else ZERO
+    )
 
 
 def may_record(by: Actor, project: Project, now: datetime) -> bool:
     """Return whether an advance is owed by a contractor with which `by` has no conflict of interest."""
-    owing = (one for one in queries.contracts(project.id) if owed_back(project, one))
-    return any(not is_tied(by.id, one.contractor_id, now) for one in owing)
+    owing = (candidate for candidate in queries.contracts(project.id) if owed_back(project, candidate))
+    return any(not is_tied(by.id, candidate.contractor_id, now) for candidate in owing)
 
 
 def lessen(by: Actor, project: Project, contract: Contract, now: datetime) -> Money:
     """Recompute and return the advance still owed after part of it was reversed; close the task if none is left."""
-    left = unearned(contract)
+    still_owed = unearned(contract)
     if contract.ended_at is None:
-        require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaim = left
-    elif not left:
+        require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaim = still_owed
+    elif not still_owed:
         owed = db.session.get_one(AdvanceOwed, contract.id)
         owed.returned_at, owed.recorded_by = now, by.id
     db.session.flush()
-    if not left:
+    if not still_owed:
         waiting.complete_task(project, "reclaim", now, contract.id if contract.ended_at else 0)
-    return left
+    return still_owed
 
 
 def require_no_reversal(contract: Contract) -> None:
@@ -85,8 +89,8 @@ def ask_back(project: Project, contract: Contract, now: datetime) -> None:
         )
     )
     waiting.open_task(project, "reclaim", "contractor", now, due=due, ref_id=contract.id)
-    words = build_message(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
-    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
+    message = build_message(TO_PAY_BACK_REPLACED, title=project.title, amount=owed, at=due)
+    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], message, url(project), now)
 
 
 def record_advance(by: Actor, project: Project, now: datetime, contract_id: int | None = None) -> None:
@@ -102,18 +106,24 @@ def record_advance(by: Actor, project: Project, now: datetime, contract_id: int 
     journal.write_audit_entry(by, "project.record_advance", project.ref, now, contract=owed.contract_id)
     waiting.complete_task(project, "reclaim", now, owed.contract_id)
     # Contract numbers are entered by hand and may repeat.
-    signed = enumerate(queries.contracts(project.id), 1)
-    which, number = next((n, one.number) for n, one in signed if one.id == owed.contract_id)
-    words = build_message(
+    numbered_contracts = enumerate(queries.contracts(project.id), 1)
+    position, number = next(
+        (n, candidate.number) for n, candidate in numbered_contracts if candidate.id == owed.contract_id
+    )
+    message = build_message(
         CAME_BACK_UNDER, code=project.code, title=project.title, number=number, amount=amount
     )
-    funds.reclaim(by, project.subject, amount, words, now, {"contract": which})
+    funds.reclaim(by, project.subject, amount, message, now, {"contract": position})
 
 
 def paid_back(project_id: int, at: datetime, amount: Money) -> Contract:
     """Return the contract whose advance repayment of `amount` was recorded at `at`, or raise `Refused`."""
-    those = (one for one in queries.contracts(project_id) if _back_at(one) == at and unearned(one) == amount)
-    return require_found(next(those, None), refusals.NOTHING_TO_RECLAIM)
+    matching = (
+        candidate
+        for candidate in queries.contracts(project_id)
+        if _back_at(candidate) == at and unearned(candidate) == amount
+    )
+    return require_found(next(matching, None), refusals.NOTHING_TO_RECLAIM)
 
 
 def _back_at(contract: Contract) -> datetime | None:
@@ -121,8 +131,8 @@ def _back_at(contract: Contract) -> datetime | None:
     if contract.ended_at:
         owed = db.session.get(AdvanceOwed, contract.id)
         return owed.returned_at if owed else None
-    ending = queries.termination(contract.project_id)
-    return ending.reclaimed_at if ending else None
+    termination = queries.termination(contract.project_id)
+    return termination.reclaimed_at if termination else None
 
 
 def owe_again(contract_id: int, now: datetime) -> None:
@@ -137,5 +147,5 @@ def owe_again(contract_id: int, now: datetime) -> None:
         require_found(queries.termination(project.id), refusals.NOTHING_TO_RECLAIM).reclaimed_at = None
     db.session.flush()
     waiting.ask_for_another(project, "reclaim", "contractor", now, contract.id)
-    words = build_message(OWED_STILL, title=project.title, amount=unearned(contract))
-    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
+    message = build_message(OWED_STILL, title=project.title, amount=unearned(contract))
+    inbox.send_notification([award_queries.firm_person(contract.contractor_id)], message, url(project), now)

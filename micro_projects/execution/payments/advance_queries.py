@@ -15,11 +15,13 @@ def unearned_fen() -> ColumnElement[int]:
     it may be negative.
     """
     request = get_alias(PaymentRequest, "advanced")
-    had = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
+    paid = select(func.coalesce(func.sum(type_coerce(request.amount, BigInteger)), 0)).where(
         request.contract_id == Contract.id, request.kind == "advance", request.state == "released"
     )
-    done = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
+    done_percent = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
         Milestone.contract_id == Contract.id, Milestone.state == "verified"
     )
-    earned = type_coerce(Contract.advance, BigInteger) * done.correlate(Contract).scalar_subquery() // 100
-    return had.correlate(Contract).scalar_subquery() - earned
+    earned = (
+        type_coerce(Contract.advance, BigInteger) * done_percent.correlate(Contract).scalar_subquery() // 100
+    )
+    return paid.correlate(Contract).scalar_subquery() - earned

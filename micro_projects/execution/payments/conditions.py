@@ -49,15 +49,19 @@ def to_request(
         return [payment_rules.within_plan(amount, left), _kept(contract.id, amount)]
     if kind == "retention":
         return _retention(project, amount, retention_queries.left(contract, now), now)
-    there = payment_rules.money_there(amount, _under_contract(project, contract, now))
-    last = _last_part(project, contract, amount, now, settlement_queries.plan(contract.id).left)
+    funds_condition = payment_rules.money_there(amount, _under_contract(project, contract, now))
+    penalty_conditions = _last_part(project, contract, amount, now, settlement_queries.plan(contract.id).left)
     if milestone is None:
-        return [payment_rules.within_plan(amount, advance_left(contract)), there, *last]
+        return [
+            payment_rules.within_plan(amount, advance_left(contract)),
+            funds_condition,
+            *penalty_conditions,
+        ]
     return [
-        *last,
+        *penalty_conditions,
         payment_rules.work_verified(milestone.title, milestone.state),
         payment_rules.within_plan(amount, payable(milestone) - in_question(milestone)),
-        there,
+        funds_condition,
     ]
 
 
@@ -72,7 +76,7 @@ def to_release(
 
     `by` is the would-be releaser, who must not have handled it. Pass `buyer` if the invoice is already parsed.
     """
-    hands = (request.requested_by, request.verified_by)
+    handler_ids = (request.requested_by, request.verified_by)
     conditions = [payment_rules.checked(request.state)]
     if project.purchase:
         conditions = [check_verified(request.state), check_notice_cleared(project.state)]
@@ -96,9 +100,12 @@ def to_release(
     if buyer.name:
         conditions.append(check_buyer(buyer.name, invoices.find_paying_bodies(project.path)))
     assert project.cycle_id is not None
-    stopped = [freeze.document for freeze in freeze_queries.over(project.id, project.cycle_id)]
-    conditions += [payment_rules.not_frozen(stopped), *payment_rules.not_held(parties.holds(project))]
-    return [*conditions, payment_rules.other_hands(by.person_id if by else None, hands)]
+    freeze_documents = [freeze.document for freeze in freeze_queries.over(project.id, project.cycle_id)]
+    conditions += [
+        payment_rules.not_frozen(freeze_documents),
+        *payment_rules.not_held(parties.holds(project)),
+    ]
+    return [*conditions, payment_rules.other_hands(by.person_id if by else None, handler_ids)]
 
 
 def _under_contract(project: Project, contract: Contract, now: datetime) -> Money:
@@ -115,10 +122,10 @@ def _last_part(
 
     The list is empty if there can be no penalty.
     """
-    kept = settlement_queries.kept_for_penalty(project, contract, now)
+    held_back = settlement_queries.kept_for_penalty(project, contract, now)
     return (
-        [payment_rules.room_for_penalty(amount, max(left - kept, ZERO), min(kept, left))]
-        if kept and left
+        [payment_rules.room_for_penalty(amount, max(left - held_back, ZERO), min(held_back, left))]
+        if held_back and left
         else []
     )
 
@@ -130,21 +137,21 @@ def _kept(contract_id: int, amount: Money) -> Condition:
 
 def _retention(project: Project, amount: Money, left: Money, now: datetime) -> list[Condition]:
     """Return the conditions for releasing retention: enough left, warranty over, no open defects or findings."""
-    named = [one.defect.title for one in retention_queries.defects(project, 0)]
+    defect_titles = [open_defect.defect.title for open_defect in retention_queries.defects(project, 0)]
     return [
         payment_rules.retention_kept(amount, left),
         payment_rules.retention_over(project.retention_until, now.astimezone(ZONE).date()),
-        *(payment_rules.still_open(title) for title in named),
+        *(payment_rules.still_open(title) for title in defect_titles),
         payment_rules.no_defect(len(parties.open_findings(project))),
     ]
 
 
 def advance_left(contract: Contract) -> Money:
     """Return how much of the advance may still be requested; after an early end, only the earned part."""
-    most = contract.advance
+    limit = contract.advance
     if contract.ended_at or queries.by_id(contract.project_id).state == "terminated":
-        most = rules.earned_advance(most, queries.progress(contract.id))
-    return max(most - queries.requested(contract.id, "advance"), ZERO)
+        limit = rules.earned_advance(limit, queries.progress(contract.id))
+    return max(limit - queries.requested(contract.id, "advance"), ZERO)
 
 
 def is_alone(project: Project, contract: Contract) -> bool:
@@ -161,14 +168,18 @@ def unasked(project: Project, contract: Contract, now: datetime) -> Money:
 def payable_now(project: Project, milestone: Milestone, now: datetime) -> Money:
     """Return what may be requested today for a verified milestone, holding back any possible late penalty."""
     contract = db.session.get_one(Contract, milestone.contract_id)
-    kept = settlement_queries.kept_for_penalty(project, contract, now)
-    return min(payable(milestone) - in_question(milestone), settlement_queries.plan(contract.id).left - kept)
+    held_back = settlement_queries.kept_for_penalty(project, contract, now)
+    return min(
+        payable(milestone) - in_question(milestone), settlement_queries.plan(contract.id).left - held_back
+    )
 
 
 def payable(milestone: Milestone) -> Money:
     """Return a milestone's amount plus effective variations, less what has already been requested."""
     varied = Money.sum(
-        v.amount for v in queries.effective(milestone.contract_id) if v.milestone_id == milestone.id
+        variation.amount
+        for variation in queries.effective(milestone.contract_id)
+        if variation.milestone_id == milestone.id
     )
     return milestone.amount + varied - queries.requested(milestone.contract_id, "milestone", milestone.id)
 
@@ -204,11 +215,11 @@ class InWords:
 
 def refuse(refusal: Refusal, conditions: Sequence[Condition]) -> None:
     """Raise `Refused` listing all unmet conditions, if there are any."""
-    against = payment_rules.unmet(conditions)
-    if against:
-        _refused(refusal, against)
+    unmet = payment_rules.unmet(conditions)
+    if unmet:
+        _refused(refusal, unmet)
 
 
-def _refused(refusal: Refusal, against: Sequence[Condition]) -> NoReturn:
+def _refused(refusal: Refusal, unmet: Sequence[Condition]) -> NoReturn:
     """Raise `Refused`, listing the unmet payment conditions."""
-    raise Refused(refusal, conditions=InWords(against))
+    raise Refused(refusal, conditions=InWords(unmet))

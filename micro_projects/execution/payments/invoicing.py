@@ -51,21 +51,23 @@ def invoice_of(firm: Contractor, contract: Contract, kind: str, issuer: str, typ
     For retention, a blank or earlier number stands for all the invoices it was withheld from. Raises `Refused` if
     the issuer is another company, or the number is missing, lists several invoices or was used in any project.
     """
-    own = payment_rules.invoice_number(issuer) == payment_rules.invoice_number(firm.credit_code)
-    require(own, refusals.INVOICE_NOT_THEIRS, firm=firm.name, code=firm.credit_code)
-    kept_from = payment_queries.kept_from(contract.id) if kind == "retention" else []
-    said = set(re.split("[,、;]", payment_rules.invoice_number(typed))) - {""}
-    if kept_from and set(map(_bare, said)) <= set(map(_bare, kept_from)):
-        return Invoice(",".join(kept_from), True)
-    require(said, refusals.INVOICE_MISSING)
-    require(len(said) == 1, SEVERAL)
+    issuer_matches = payment_rules.invoice_number(issuer) == payment_rules.invoice_number(firm.credit_code)
+    require(issuer_matches, refusals.INVOICE_NOT_THEIRS, firm=firm.name, code=firm.credit_code)
+    earlier_invoices = payment_queries.kept_from(contract.id) if kind == "retention" else []
+    numbers = set(re.split("[,、;]", payment_rules.invoice_number(typed))) - {""}
+    if earlier_invoices and set(map(_bare, numbers)) <= set(map(_bare, earlier_invoices)):
+        return Invoice(",".join(earlier_invoices), True)
+    require(numbers, refusals.INVOICE_MISSING)
+    require(len(numbers) == 1, SEVERAL)
     _require_one(typed)
-    (written,) = said
-    number = _bare(written)
+    (entered,) = numbers
+    number = _bare(entered)
     tail = number.replace("-", "")[-8:]
     # Older numbers are stored as they were typed.
-    for kept in payment_queries.numbered_like(firm.credit_code, tail):
-        if _is_same(_bare(kept), number) and (used := payment_queries.invoice_use(firm.credit_code, kept)):
+    for stored in payment_queries.numbered_like(firm.credit_code, tail):
+        if _is_same(_bare(stored), number) and (
+            used := payment_queries.invoice_use(firm.credit_code, stored)
+        ):
             raise Refused(refusals.INVOICE_USED, invoice=number, **used._asdict())
     if claim := find_claim_by_number(firm.name, number):
         project = by_id(claim.project_id)
@@ -80,25 +82,25 @@ def normalize_number(typed: str) -> str:
     return _bare(payment_rules.invoice_number(typed))
 
 
-def _require_one(typed: str) -> None:
+def _require_one(text: str) -> None:
     """Raise `Refused` if the text holds several invoice numbers; one has 20 digits, or 8 after its code."""
-    runs = [len(run) for run in re.findall("[0-9]+", normalize("NFKC", typed))]
+    runs = [len(run) for run in re.findall("[0-9]+", normalize("NFKC", text))]
     require(sum(runs) <= 20, TOO_LONG, count=sum(runs))
-    require(sum(runs) == 20 or runs.count(8) < 2 or _is_dated(typed), SEVERAL)
+    require(sum(runs) == 20 or runs.count(8) < 2 or _is_dated(text), SEVERAL)
 
 
-def _is_dated(typed: str) -> bool:
+def _is_dated(text: str) -> bool:
     """Return whether the invoice number is a date and serial number, such as 20260302-00000001."""
-    number = payment_rules.invoice_number(typed)
+    number = payment_rules.invoice_number(text)
     return "-" in number and _DATED.fullmatch(number) is not None
 
 
-def _is_same(one: str, other: str) -> bool:
+def _is_same(first: str, second: str) -> bool:
     """Return whether two numbers denote the same invoice; eight bare digits match under any invoice code.
 
     A 12-digit code starts with 0 or 1, whereas a 20-digit number starts with its year, so with 2.
     """
-    short, long = sorted((one, other), key=len)
+    short, long = sorted((first, second), key=len)
     coded = re.fullmatch("(?:[01][0-9])?[0-9]{10}([0-9]{8})", long)
     return short == long or (coded is not None and coded[1] == short)
 

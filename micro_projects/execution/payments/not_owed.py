@@ -21,13 +21,13 @@ def not_owed() -> ColumnElement[bool]:
 
     Advances that were demanded back are excluded. The order of the audit trail decides which came first.
     """
-    back, over = get_alias(JournalEntry, "reversed"), get_alias(JournalEntry, "over")
-    after = exists().where(
-        back.subject_id == PaymentRequest.id,
-        back.act == "payment.reverse",
-        over.subject_id == PaymentRequest.project_id,
-        over.act.in_(("project.settle", "project.terminate")),
-        over.id < back.id,
+    reversal_entry, end_entry = get_alias(JournalEntry, "reversed"), get_alias(JournalEntry, "over")
+    reversed_after_end = exists().where(
+        reversal_entry.subject_id == PaymentRequest.id,
+        reversal_entry.act == "payment.reverse",
+        end_entry.subject_id == PaymentRequest.project_id,
+        end_entry.act.in_(("project.settle", "project.terminate")),
+        end_entry.id < reversal_entry.id,
     )
     mistake = exists().where(
         Reversal.request_id == PaymentRequest.id, Reversal.confirmed.is_(True), Reversal.cause == "mistake"
@@ -35,7 +35,7 @@ def not_owed() -> ColumnElement[bool]:
     return (
         (PaymentRequest.state == "reversed")
         & mistake.correlate(PaymentRequest)
-        & after.correlate(PaymentRequest)
+        & reversed_after_end.correlate(PaymentRequest)
         & ~_asked_back()
     )
 

@@ -83,8 +83,8 @@ def still_kept(contract_id: int) -> Money:
     query = select(func.sum(PaymentRequest.withheld), paid_out).where(
         PaymentRequest.contract_id == contract_id, PaymentRequest.state == "released"
     )
-    kept, paid = db.session.execute(query).one()
-    return max((kept or ZERO) - (paid or ZERO), ZERO)
+    withheld, paid = db.session.execute(query).one()
+    return max((withheld or ZERO) - (paid or ZERO), ZERO)
 
 
 def reversed_before(request: PaymentRequest) -> Sequence[int]:
@@ -145,11 +145,14 @@ def payables(contract_id: int) -> Sequence[tuple[Milestone, Money]]:
         )
         .group_by(PaymentRequest.milestone_id)
     )
-    asked = {row[0]: row[1].fen for row in db.session.execute(query)}
+    requested = {row[0]: row[1].fen for row in db.session.execute(query)}
     return [
-        (m, Money(m.amount.fen + varied.get(m.id, 0) - asked.get(m.id, 0)))
-        for m in queries.milestones(contract_id)
-        if m.state == "verified"
+        (
+            milestone,
+            Money(milestone.amount.fen + varied.get(milestone.id, 0) - requested.get(milestone.id, 0)),
+        )
+        for milestone in queries.milestones(contract_id)
+        if milestone.state == "verified"
     ]
 
 
@@ -166,26 +169,30 @@ def has_claim(project: Project, person_id: int, today: date, now: datetime | Non
 
     It may be owed money for verified work, a repair order or its retention.
     """
-    own = select(Contractor.id).where(Contractor.person_id == person_id)
-    mends = select(Mending.id).where(Mending.project_id == project.id, Mending.contractor_id.in_(own))
-    replaced = select(Contract.id).where(
-        Contract.project_id == project.id, Contract.ended_at.is_not(None), Contract.contractor_id.in_(own)
+    contractor_ids = select(Contractor.id).where(Contractor.person_id == person_id)
+    repair_ids = select(Mending.id).where(
+        Mending.project_id == project.id, Mending.contractor_id.in_(contractor_ids)
     )
-    asked = select(PaymentRequest.id).where(PaymentRequest.contract_id.in_(replaced))
-    rest = select(Wait.id).where(
+    replaced = select(Contract.id).where(
+        Contract.project_id == project.id,
+        Contract.ended_at.is_not(None),
+        Contract.contractor_id.in_(contractor_ids),
+    )
+    request_ids = select(PaymentRequest.id).where(PaymentRequest.contract_id.in_(replaced))
+    open_tasks = select(Wait.id).where(
         Wait.project_id == project.id,
         Wait.met_at.is_(None),
         ((Wait.what == "ask_rest") & Wait.ref_id.in_(replaced))
-        | ((Wait.what == "request_again") & Wait.ref_id.in_(asked)),
+        | ((Wait.what == "request_again") & Wait.ref_id.in_(request_ids)),
     )
     due = project.retention_until is not None and project.retention_until <= today
-    may = (rest, replaced) if due else (rest,)
-    both = select(or_(*(one.exists() for one in may)), mends.exists())
-    has, is_mender = db.session.execute(both).one()
-    if has or not is_mender:
-        return bool(has)
-    stands = retention_queries.standings(project.id, now or midnight(today, ZONE))
-    return any(stands[one].to_ask for one in db.session.scalars(mends))
+    claim_queries = (open_tasks, replaced) if due else (open_tasks,)
+    query = select(or_(*(claim_query.exists() for claim_query in claim_queries)), repair_ids.exists())
+    has_open_claim, is_repairer = db.session.execute(query).one()
+    if has_open_claim or not is_repairer:
+        return bool(has_open_claim)
+    statuses = retention_queries.standings(project.id, now or midnight(today, ZONE))
+    return any(statuses[repair_id].to_ask for repair_id in db.session.scalars(repair_ids))
 
 
 def had_a_hand(person_id: int | None, request: PaymentRequest, made: Reversal) -> bool:

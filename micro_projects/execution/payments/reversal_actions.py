@@ -86,11 +86,11 @@ def propose_reversal(
     """
     permit(by, "project.propose_reversal", project.place_id, project.path)
     require(request.state == "released", refusals.NOT_RELEASED)
-    before = payment_queries.reversal(request.id)
-    require(before is None or before.decided_at is not None, refusals.REVERSAL_OPEN)
+    previous = payment_queries.reversal(request.id)
+    require(previous is None or previous.decided_at is not None, refusals.REVERSAL_OPEN)
     require(reason.strip(), refusals.REASON_NEEDED)
     _require_possible(project, request, cause, now)
-    made = Reversal(
+    reversal = Reversal(
         request_id=request.id,
         cause=cause,
         reason=reason,
@@ -101,7 +101,7 @@ def propose_reversal(
         confirmed=None,
         decided_reason=None,
     )
-    db.session.add(made)
+    db.session.add(reversal)
     db.session.flush()
     journal.write_audit_entry(
         by, "project.propose_reversal", project.ref, now, number=request.number, cause=cause
@@ -110,11 +110,11 @@ def propose_reversal(
     title = str(request.number)
     waiting.open_task(project, "confirm_reversal", "finance", now, due=due, ref_id=request.id, title=title)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
-    offices = {h.person_id for h in people.holders(project.path, now, ("finance", "officer"))}
-    words = build_message(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
-    free = offices - waiting.apart_from(project, "confirm_reversal", request.id, now)
-    inbox.send_notification(free, words, url(project), now)
-    return made
+    offices = {holder.person_id for holder in people.holders(project.path, now, ("finance", "officer"))}
+    message = build_message(REVERSAL_ASKED, title=project.title, number=request.number, at=due)
+    confirmers = offices - waiting.apart_from(project, "confirm_reversal", request.id, now)
+    inbox.send_notification(confirmers, message, url(project), now)
+    return reversal
 
 
 def _require_possible(project: Project, request: PaymentRequest, cause: str, now: datetime) -> None:
@@ -123,23 +123,23 @@ def _require_possible(project: Project, request: PaymentRequest, cause: str, now
     Such steps are a new payment order, its retention being paid out or reserved, and a repayment or recovery.
     """
     codes = {request.id: payment_code(project.code, request.number)}
-    out = attempt_queries.not_to_reverse(project.path, codes)
-    require(not out, refusals.ORDERED_ANEW, days=SHOWN_WITHIN.days)
-    kept = payment_queries.still_kept(request.contract_id)
-    is_gone = request.withheld > kept
+    resent = attempt_queries.not_to_reverse(project.path, codes)
+    require(not resent, refusals.ORDERED_ANEW, days=SHOWN_WITHIN.days)
+    retention = payment_queries.still_kept(request.contract_id)
+    is_gone = request.withheld > retention
     is_confirmed = is_gone and attempt_queries.confirmed([request.id])
-    why = refusals.RETENTION_GONE_AND_CONFIRMED if is_confirmed else refusals.RETENTION_GONE
-    require(not is_gone, why, withheld=request.withheld)
+    refusal = refusals.RETENTION_GONE_AND_CONFIRMED if is_confirmed else refusals.RETENTION_GONE
+    require(not is_gone, refusal, withheld=request.withheld)
     # Otherwise the retention is withheld again from the next payment.
-    for_good = cause == "mistake" and claims.is_over(project)
-    if request.withheld and for_good and not db.session.get_one(Contract, request.contract_id).ended_at:
-        free = kept - retention_queries.promised(project.id, now)
-        require(request.withheld <= free, refusals.RETENTION_PROMISED, withheld=request.withheld)
-    back = _reclaimed(project, request) if request.kind == "advance" else None
-    require(not back, refusals.ADVANCE_RECLAIMED, reclaim=back)
+    is_permanent = cause == "mistake" and claims.is_over(project)
+    if request.withheld and is_permanent and not db.session.get_one(Contract, request.contract_id).ended_at:
+        unreserved = retention - retention_queries.promised(project.id, now)
+        require(request.withheld <= unreserved, refusals.RETENTION_PROMISED, withheld=request.withheld)
+    repaid = _reclaimed(project, request) if request.kind == "advance" else None
+    require(not repaid, refusals.ADVANCE_RECLAIMED, reclaim=repaid)
     if request.mending_id is None and (recovered := recovery_queries.sum_for_contract(request.contract_id)):
-        left = recovery_queries.compute_recoverable(db.session.get_one(Contract, request.contract_id))
-        require(request.amount - request.withheld <= left, refusals.PARTLY_RECOVERED, amount=recovered)
+        recoverable = recovery_queries.compute_recoverable(db.session.get_one(Contract, request.contract_id))
+        require(request.amount - request.withheld <= recoverable, refusals.PARTLY_RECOVERED, amount=recovered)
 
 
 def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:
@@ -148,8 +148,8 @@ def _reclaimed(project: Project, request: PaymentRequest) -> Money | None:
     if contract.ended_at:
         replaced = db.session.get(AdvanceOwed, contract.id)
         return advance_actions.unearned(contract) if replaced and replaced.returned_at else None
-    ended = queries.termination(project.id)
-    return ended.reclaim if ended and ended.reclaimed_at else None
+    termination = queries.termination(project.id)
+    return termination.reclaim if termination and termination.reclaimed_at else None
 
 
 def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> None:
@@ -160,64 +160,72 @@ def confirm_reversal(by: Actor, project: Project, request: PaymentRequest, now: 
     """
     permit(by, "project.confirm_reversal", project.place_id, project.path)
     accounts.require_own_hand(by, now)
-    made = _open(by, project, request, now)
-    _require_possible(project, request, made.cause, now)
-    contract, kept = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
+    reversal = _open(by, project, request, now)
+    _require_possible(project, request, reversal.cause, now)
+    contract, from_retention = db.session.get_one(Contract, request.contract_id), request.kind in KEPT
     asked_back = request.kind == "advance" and advance_actions.owed_back(project, contract)
-    before = claims.owed(contract)
-    made.decided_by, made.decided_at, made.confirmed = by.id, now, True
+    owed_before = claims.owed(contract)
+    reversal.decided_by, reversal.decided_at, reversal.confirmed = by.id, now, True
     apply_transition(request, PAYMENT, "reverse", by=by, at=now, project=project.id, fen=request.amount.fen)
     waiting.complete_task(project, "confirm_reversal", now, request.id)
-    over = not kept and payment_conditions.is_alone(project, contract)
-    spare = request.amount - (claims.owed(contract) - before) if over else ZERO
-    words, facts = _in_words(project, request, made.cause, spare), _facts(project, request, made)
+    contract_over = not from_retention and payment_conditions.is_alone(project, contract)
+    spare = request.amount - (claims.owed(contract) - owed_before) if contract_over else ZERO
+    message, facts = _in_words(project, request, reversal.cause, spare), _facts(project, request, reversal)
     funds.reverse(
-        by, project.subject, request.amount, request.withheld, request.id, words, facts, now, kept=kept
+        by,
+        project.subject,
+        request.amount,
+        request.withheld,
+        request.id,
+        message,
+        facts,
+        now,
+        kept=from_retention,
     )
     if asked_back:
         _owes_less(by, project, contract, request, now)
-    elif made.cause == "bank" and spare < request.amount:
+    elif reversal.cause == "bank" and spare < request.amount:
         _ask_again(project, request, now)
-    elif over and spare < request.amount and claims.is_over(project):
+    elif contract_over and spare < request.amount and claims.is_over(project):
         left = payment_conditions.unasked(project, contract, now)
         let_ask(project, contract, left, now, notifications.TO_ASK_LEFT)
     if spare:
-        words = build_message(TO_SOURCES, code=project.code, title=project.title, amount=spare)
-        funds.give_back(by, project.subject, spare, words, now)
+        message = build_message(TO_SOURCES, code=project.code, title=project.title, amount=spare)
+        funds.give_back(by, project.subject, spare, message, now)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
 
 
 def _in_words(project: Project, request: PaymentRequest, cause: str, spare: Money) -> Sentence:
     """Build the public log sentence for a reversed payment, according to its cause and kind."""
-    sent = request.amount - request.withheld
-    known: dict[str, Any] = {
+    net_amount = request.amount - request.withheld
+    params: dict[str, Any] = {
         "code": project.code,
         "title": project.title,
-        "amount": sent,
+        "amount": net_amount,
         "number": request.number,
     }
     if request.kind in KEPT and cause == "mistake":
-        return build_message(REVERSED_KEPT, **known)
+        return build_message(REVERSED_KEPT, **params)
     if request.withheld:
-        return build_message(REVERSED_NET[cause], **known, withheld=request.withheld)
+        return build_message(REVERSED_NET[cause], **params, withheld=request.withheld)
     if spare and cause == "bank":
-        return build_message(REVERSED_UNEARNED, **known, unearned=spare)
-    return build_message((REVERSED if request.mending_id is None else REVERSED_MENDING)[cause], **known)
+        return build_message(REVERSED_UNEARNED, **params, unearned=spare)
+    return build_message((REVERSED if request.mending_id is None else REVERSED_MENDING)[cause], **params)
 
 
 def _owes_less(
     by: Actor, project: Project, contract: Contract, request: PaymentRequest, now: datetime
 ) -> None:
     """Reduce the advance owed after a reversal and notify the contractor of what it owes or may request."""
-    known: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
+    params: dict[str, Any] = {"title": project.title, "number": request.number, "amount": request.amount}
     if owed := advance_actions.lessen(by, project, contract, now):
-        words = build_message(notifications.OWES_LESS, **known, owed=owed)
+        message = build_message(notifications.OWES_LESS, **params, owed=owed)
     elif left := payment_conditions.unasked(project, contract, now):
         let_ask(project, contract, left, now)
-        words = build_message(notifications.OWES_NOTHING_MAY_ASK, **known, left=left)
+        message = build_message(notifications.OWES_NOTHING_MAY_ASK, **params, left=left)
     else:
-        words = build_message(notifications.OWES_NOTHING, **known)
-    inbox.send_notification([parties.payee(request)], words, url(project), now)
+        message = build_message(notifications.OWES_NOTHING, **params)
+    inbox.send_notification([parties.payee(request)], message, url(project), now)
 
 
 def decline_reversal(
@@ -225,15 +233,20 @@ def decline_reversal(
 ) -> None:
     """Reject a proposed payment reversal because the money has not come back; the payment remains valid."""
     permit(by, "project.confirm_reversal", project.place_id, project.path)
-    made = _open(by, project, request, now)
+    reversal = _open(by, project, request, now)
     require(reason.strip(), refusals.REASON_NEEDED)
-    made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason
+    reversal.decided_by, reversal.decided_at, reversal.confirmed, reversal.decided_reason = (
+        by.id,
+        now,
+        False,
+        reason,
+    )
     db.session.flush()
     journal.write_audit_entry(by, "project.decline_reversal", project.ref, now, number=request.number)
     waiting.complete_task(project, "confirm_reversal", now, request.id)
     overdue_actions.move_limits(CLOCK_ACTOR, project, now)
-    words = build_message(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
-    inbox.send_notification([made.proposed_by], words, f"{url(project)}/payments/{request.number}", now)
+    message = build_message(REVERSAL_DECLINED, title=project.title, number=request.number, reason=reason)
+    inbox.send_notification([reversal.proposed_by], message, f"{url(project)}/payments/{request.number}", now)
 
 
 def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -> Reversal:
@@ -242,12 +255,12 @@ def _open(by: Actor, project: Project, request: PaymentRequest, now: datetime) -
     Raises `Refused` if there is none, or `by` requested or released the payment, proposed the reversal or has a
     conflict of interest.
     """
-    made = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
-    require(made.decided_at is None, refusals.NO_REVERSAL)
-    require(not payment_queries.had_a_hand(by.person_id, request, made), refusals.REVERSAL_SAME_PERSON)
+    reversal = require_found(payment_queries.reversal(request.id), refusals.NO_REVERSAL)
+    require(reversal.decided_at is None, refusals.NO_REVERSAL)
+    require(not payment_queries.had_a_hand(by.person_id, request, reversal), refusals.REVERSAL_SAME_PERSON)
     parties.require_no_conflict_of_interest(by, project)
     require_apart_from_payee(by, project, request, now)
-    return made
+    return reversal
 
 
 def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None:
@@ -258,25 +271,25 @@ def _ask_again(project: Project, request: PaymentRequest, now: datetime) -> None
         waiting.open_task(
             project, "request_again", "contractor", now, due=due, ref_id=request.id, title=title
         )
-    sent = request.amount - request.withheld
-    words = build_message(PAYMENT_REVERSED, title=project.title, number=request.number, amount=sent)
-    inbox.send_notification([parties.payee(request)], words, url(project), now)
+    net_amount = request.amount - request.withheld
+    message = build_message(PAYMENT_REVERSED, title=project.title, number=request.number, amount=net_amount)
+    inbox.send_notification([parties.payee(request)], message, url(project), now)
 
 
-def _facts(project: Project, request: PaymentRequest, made: Reversal) -> dict[str, Any]:
+def _facts(project: Project, request: PaymentRequest, reversal: Reversal) -> dict[str, Any]:
     """Return the public log facts for a reversed payment: cause, invoice and the people involved."""
-    names = people.names([made.proposed_by, made.decided_by or 0])
-    three = {
-        "confirmed": made.decided_by,
-        "proposed": made.proposed_by,
+    names = people.names([reversal.proposed_by, reversal.decided_by or 0])
+    handlers = {
+        "confirmed": reversal.decided_by,
+        "proposed": reversal.proposed_by,
         "released": request.released_by,
     }
     return {
-        "cause": made.cause,
-        "confirmed_by": mark_person_name(names.get(made.decided_by or 0, "")),
-        "hands": parties.hands(project, three),
+        "cause": reversal.cause,
+        "confirmed_by": mark_person_name(names.get(reversal.decided_by or 0, "")),
+        "hands": parties.hands(project, handlers),
         **payment_rules.invoice_facts(request.invoice_issuer, request.invoice_number, request.used_before),
         "number": request.number,
-        "proposed_by": mark_person_name(names.get(made.proposed_by, "")),
-        "reason": mark_user_text(made.reason),
+        "proposed_by": mark_person_name(names.get(reversal.proposed_by, "")),
+        "reason": mark_user_text(reversal.reason),
     }

@@ -25,16 +25,16 @@ from micro_projects.web.context import get_actor
 def reverse(code: str, number: int) -> Any:
     """Show and handle finance's form for proposing to reverse a payment that came back."""
     project, form = queries.project(code), Reverse()
-    one = queries.payment(project.id, number)
-    require(one.state == "released", refusals.NOT_RELEASED)
-    by_payee = causes(one.kind)["mistake"]
+    payment = queries.payment(project.id, number)
+    require(payment.state == "released", refusals.NOT_RELEASED)
+    by_payee = causes(payment.kind)["mistake"]
     form.cause.choices = [Reverse.BY_BANK, SelectChoice("mistake", _(by_payee))]
     return handle_project_form(
         project,
         "project.propose_reversal",
         form,
         lambda at: payment_reversal_actions.propose_reversal(
-            get_actor(), project, one, form.cause.data, form.reason.data or "", at
+            get_actor(), project, payment, form.cause.data, form.reason.data or "", at
         ),
         title=_("冲回第%(n)d号付款", n=number),
         lede=_("钱已经回到账上时办理。再由另一个人看过账户、确认以后，账目才改，并公开。"),
@@ -48,22 +48,22 @@ def reverse(code: str, number: int) -> Any:
 def confirm_reversal(code: str, number: int) -> Any:
     """Show and handle the second person's confirmation of a payment reversal."""
     project, form = queries.project(code), Confirm()
-    one = queries.payment(project.id, number)
-    reversal = payment_queries.reversal(one.id)
+    payment = queries.payment(project.id, number)
+    reversal = payment_queries.reversal(payment.id)
     return handle_project_form(
         project,
         "project.confirm_reversal",
         form,
         as_shown(
             reversal,
-            lambda: payment_queries.reversal(one.id),
-            lambda at: payment_reversal_actions.confirm_reversal(get_actor(), project, one, at),
+            lambda: payment_queries.reversal(payment.id),
+            lambda at: payment_reversal_actions.confirm_reversal(get_actor(), project, payment, at),
         ),
         title=_("确认第%(n)d号付款已经冲回", n=number),
         template="execution/payments/reversal.html",
-        payment=one,
+        payment=payment,
         reversal=reversal,
-        causes=causes(one.kind),
+        causes=causes(payment.kind),
         back=url_for("projects.payment", code=code, number=number),
     )
 
@@ -73,16 +73,16 @@ def confirm_reversal(code: str, number: int) -> Any:
 def decline_reversal(code: str, number: int) -> Any:
     """Show and handle the form for rejecting a proposed payment reversal."""
     project, form = queries.project(code), Reason()
-    one = queries.payment(project.id, number)
+    payment = queries.payment(project.id, number)
     return handle_project_form(
         project,
         "project.confirm_reversal",
         form,
         as_shown(
-            payment_queries.reversal(one.id),
-            lambda: payment_queries.reversal(one.id),
+            payment_queries.reversal(payment.id),
+            lambda: payment_queries.reversal(payment.id),
             lambda at: payment_reversal_actions.decline_reversal(
-                get_actor(), project, one, form.reason.data or "", at
+                get_actor(), project, payment, form.reason.data or "", at
             ),
         ),
         title=_("钱没有回到账上"),

@@ -40,7 +40,7 @@ class Condition:
 
 def unmet(conditions: Sequence[Condition]) -> list[Condition]:
     """Return the conditions that are not met."""
-    return [one for one in conditions if not one.met]
+    return [condition for condition in conditions if not condition.met]
 
 
 def invoice_number(typed: str) -> str:
@@ -65,10 +65,10 @@ def work_verified(title: str, state: str) -> Condition:
 
 def within_plan(amount: Money, left: Money) -> Condition:
     """Return the condition that `amount` is within what is `left` of the payment plan."""
-    known = {"amount": amount, "left": left}
+    params = {"amount": amount, "left": left}
     if amount <= left:
-        return Condition(True, N_("没有超过付款计划：还可以请%(left)s。"), known)
-    return Condition(False, N_("超过付款计划：还可以请%(left)s，这次请了%(amount)s。"), known, "contractor")
+        return Condition(True, N_("没有超过付款计划：还可以请%(left)s。"), params)
+    return Condition(False, N_("超过付款计划：还可以请%(left)s，这次请了%(amount)s。"), params, "contractor")
 
 
 def checked(state: str) -> Condition:
@@ -93,21 +93,21 @@ def other_hands(reader: int | None, hands: Sequence[int | None]) -> Condition:
 
 def money_there(amount: Money, left: Money) -> Condition:
     """Return the condition that the contract's unpaid balance `left` covers `amount` (invariant 8)."""
-    known = {"amount": amount, "left": left}
+    params = {"amount": amount, "left": left}
     if amount <= left:
-        return Condition(True, N_("合同里还有%(left)s没有付，够付这笔%(amount)s。"), known)
-    return Condition(False, N_("合同里只剩%(left)s没有付，不够付这笔%(amount)s。"), known, "officer")
+        return Condition(True, N_("合同里还有%(left)s没有付，够付这笔%(amount)s。"), params)
+    return Condition(False, N_("合同里只剩%(left)s没有付，不够付这笔%(amount)s。"), params, "officer")
 
 
 def room_for_penalty(amount: Money, left: Money, kept: Money) -> Condition:
     """Return the payment condition that `amount` is at most `left`, which is what may be paid after holding back
     `kept` for a possible late penalty.
     """
-    known = {"left": left, "kept": kept}
+    params = {"left": left, "kept": kept}
     if amount <= left:
-        return Condition(True, N_("留出了%(kept)s给可能的逾期违约金。"), known)
-    words = N_("要留出%(kept)s给逾期违约金，现在最多付%(left)s；验收合格后，不扣的部分照付。")
-    return Condition(False, words, known, "contractor")
+        return Condition(True, N_("留出了%(kept)s给可能的逾期违约金。"), params)
+    msgid = N_("要留出%(kept)s给逾期违约金，现在最多付%(left)s；验收合格后，不扣的部分照付。")
+    return Condition(False, msgid, params, "contractor")
 
 
 def not_held(holds: Sequence[str]) -> list[Condition]:
@@ -128,10 +128,10 @@ def not_frozen(documents: Sequence[str]) -> Condition:
 
 def retention_kept(amount: Money, kept: Money) -> Condition:
     """Return the condition that the retention held covers `amount`."""
-    known = {"amount": amount, "kept": kept}
+    params = {"amount": amount, "kept": kept}
     if amount <= kept:
-        return Condition(True, N_("质保金账上有%(kept)s，够付这笔%(amount)s。"), known)
-    return Condition(False, N_("质保金账上只有%(kept)s，不够付这笔%(amount)s。"), known, "contractor")
+        return Condition(True, N_("质保金账上有%(kept)s，够付这笔%(amount)s。"), params)
+    return Condition(False, N_("质保金账上只有%(kept)s，不够付这笔%(amount)s。"), params, "contractor")
 
 
 def retention_over(until: date | None, today: date) -> Condition:
@@ -139,11 +139,11 @@ def retention_over(until: date | None, today: date) -> Condition:
     if until is None:
         return Condition(False, N_("项目还没有验收，质保期还没有开始。"), {}, "contractor")
     # After the warranty has ended, show its last day.
-    named = until if today < until else until - timedelta(days=1)
-    known = {"day": {"day": f"{named.isoformat()}T12:00:00+08:00"}}
+    shown_day = until if today < until else until - timedelta(days=1)
+    params = {"day": {"day": f"{shown_day.isoformat()}T12:00:00+08:00"}}
     if today < until:
-        return Condition(False, N_("质保期还没有满，%(day)s起才能退还质保金。"), known)
-    return Condition(True, N_("质保期已满（%(day)s）。"), known)
+        return Condition(False, N_("质保期还没有满，%(day)s起才能退还质保金。"), params)
+    return Condition(True, N_("质保期已满（%(day)s）。"), params)
 
 
 def still_open(title: str) -> Condition:

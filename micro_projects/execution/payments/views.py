@@ -51,17 +51,17 @@ from micro_projects.web.preview import publish
 @allow("project.read")
 def payments(code: str) -> Any:
     """List a project's payment requests in order."""
-    whole, after = page_queries.load_project_page(code), paging.after_id()
-    rows = page_queries.payments(whole.project.id, after, paging.SIZE + 1)
+    project_page, after = page_queries.load_project_page(code), paging.after_id()
+    rows = page_queries.payments(project_page.project.id, after, paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.request.number)
-    here = url_for("projects.payments", code=code)
+    list_url = url_for("projects.payments", code=code)
     return render_template(
         "execution/payments/payments.html",
-        whole=whole,
-        project=whole.project,
+        whole=project_page,
+        project=project_page.project,
         rows=page.rows,
-        next_url=f"{here}?after={page.next_key}" if page.next_key else "",
-        first_url=here if after else "",
+        next_url=f"{list_url}?after={page.next_key}" if page.next_key else "",
+        first_url=list_url if after else "",
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,
     )
@@ -72,79 +72,86 @@ def payments(code: str) -> Any:
 def payment(code: str, number: int) -> Any:
     """Show a payment request with its conditions, invoice and the actions open to the viewer."""
     by = get_actor_or_none()
-    whole = page_queries.load_project_page(code, by.id if by else 0)
-    line = page_queries.payment(whole.project.id, number)
-    classify = may(by, "project.classify", whole.project.place_id, whole.project.path)
+    project_page = page_queries.load_project_page(code, by.id if by else 0)
+    line = page_queries.payment(project_page.project.id, number)
+    can_classify = may(by, "project.classify", project_page.project.place_id, project_page.project.path)
     reversal = payment_queries.reversal(line.request.id) if line.request.released_at else None
-    known = invoices.of(line.request) if by else None
-    buyer = invoices.read_buyer(known) if known else None
+    invoice = invoices.of(line.request) if by else None
+    buyer = invoices.read_buyer(invoice) if invoice else None
     return render_template(
         "execution/payments/payment.html",
-        whole=whole,
-        project=whole.project,
+        whole=project_page,
+        project=project_page.project,
         line=line,
         request_=line.request,
-        conditions=_conditions(whole.project, line.request, buyer),
-        **_buttons(whole, line.request, by),
-        classify=classify,
-        known=known,
+        conditions=_conditions(project_page.project, line.request, buyer),
+        **_buttons(project_page, line.request, by),
+        classify=can_classify,
+        known=invoice,
         buyer=buyer,
-        may_open=by is not None and _may_open(whole, line.request, by),
-        codes=budget.of_payment(whole.project, line.request) if classify else None,
+        may_open=by is not None and _may_open(project_page, line.request, by),
+        codes=budget.of_payment(project_page.project, line.request) if can_classify else None,
         reversal=reversal,
         stands_aside=lambda: (
             "admin" in get_actor().roles
-            or get_actor().id in waiting.apart_from(whole.project, "confirm_reversal", line.request.id, now())
+            or get_actor().id
+            in waiting.apart_from(project_page.project, "confirm_reversal", line.request.id, now())
         ),
-        may=lambda name: may(by, name, whole.project.place_id, whole.project.path),
+        may=lambda name: may(by, name, project_page.project.place_id, project_page.project.path),
         states=PAYMENT_STATES,
         kinds=PAYMENT_KINDS,
-        parts=project_hooks.render_payment_sections.emit(whole.project, line.request, by),
+        parts=project_hooks.render_payment_sections.emit(project_page.project, line.request, by),
         causes=payment_rules.causes(line.request.kind),
     )
 
 
-def _may_open(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor) -> bool:
+def _may_open(project_page: page_queries.ProjectPage, request: PaymentRequest, by: Actor) -> bool:
     """Return whether `by` may open the invoice file: staff, or the payee's current representative."""
-    if by.holds(READERS, whole.project.path):
+    if by.holds(READERS, project_page.project.path):
         return True
     if "contractor" not in by.roles or request.file_id is None:
         return False
-    firm = whole.contractor
-    if firm and firm.credit_code == request.invoice_issuer:
-        return by.id == firm.person_id
+    contractor = project_page.contractor
+    if contractor and contractor.credit_code == request.invoice_issuer:
+        return by.id == contractor.person_id
     return by.id == parties.payee(request)
 
 
-def _buttons(whole: page_queries.ProjectPage, request: PaymentRequest, by: Actor | None) -> dict[str, Any]:
+def _buttons(
+    project_page: page_queries.ProjectPage, request: PaymentRequest, by: Actor | None
+) -> dict[str, Any]:
     """Return the template flags for a payment request's buttons: `returns` (`by` may send it back), `carries` (may
     verify or release it) and `aside` (why they are recused).
 
     The dict is empty if they have no action.
     """
-    project = whole.project
+    project = project_page.project
 
-    def can(name: str) -> bool:
+    def has_permission(name: str) -> bool:
         """Return whether the user has the permission `project.<name>_payment` in the project's area."""
         return may(by, f"project.{name}_payment", project.place_id, project.path)
 
     step = {"requested": "verify", "verified": "release"}.get(request.state)
-    if by is None or step is None or not can("return"):
+    if by is None or step is None or not has_permission("return"):
         return {}
     verifiers = payment_actions.get_verifying_roles(project)
-    office = by.holds(verifiers | {"finance"}, project.path)
-    if not office and by.id not in parties.supervisors(project):
+    is_staff = by.holds(verifiers | {"finance"}, project.path)
+    if not is_staff and by.id not in parties.supervisors(project):
         return {}
-    returns = (step == "verify" or can("release")) and (office or not whole.stands_aside)
-    if not can(step) or (step == "verify" and not by.holds(verifiers | {"supervisor"}, project.path)):
-        return {"returns": returns}
+    can_return = (step == "verify" or has_permission("release")) and (
+        is_staff or not project_page.stands_aside
+    )
+    if not has_permission(step) or (
+        step == "verify" and not by.holds(verifiers | {"supervisor"}, project.path)
+    ):
+        return {"returns": can_return}
     try:
-        require(not whole.stands_aside, refusals.HAS_INTEREST)
+        require(not project_page.stands_aside, refusals.HAS_INTEREST)
         require(step != "verify" or by.id != request.requested_by, refusals.OWN_WORK)
         payment_actions.require_apart_from_payee(by, project, request, now())
     except Refused as refused:
-        return {"returns": returns, "aside": format_refusal_lines(refused)}
-    return {"returns": returns, "carries": True}
+        return {"returns": can_return, "aside": format_refusal_lines(refused)}
+    return {"returns": can_return, "carries": True}
 
 
 def _conditions(
@@ -161,11 +168,13 @@ def _conditions(
     conditions = payment_conditions.to_release(project, request, finance, now(), buyer)
     return [
         {
-            "met": one.met,
-            "text": payment_conditions.shown(one),
-            "holder": _(rules.HOLDERS[rules.held_by("", one.holder, project.purchase)]) if one.holder else "",
+            "met": condition.met,
+            "text": payment_conditions.shown(condition),
+            "holder": _(rules.HOLDERS[rules.held_by("", condition.holder, project.purchase)])
+            if condition.holder
+            else "",
         }
-        for one in conditions
+        for condition in conditions
     ]
 
 
@@ -176,44 +185,71 @@ def request_payment(code: str) -> Any:
     project = queries.project(code)
     if project.purchase:
         return redirect(url_for("projects.claim_receipts", code=code), 303)
-    firm = parties.find_paper_provider(get_actor(), project) or award_queries.contractor_of(get_actor().id)
-    signed = [one for one in queries.contracts(project.id) if firm and one.contractor_id == firm.id]
-    mendings = retention_queries.of_firm(project.id, firm.id) if firm else []
-    payable = [*_under_each(project, signed), *_for_mending(project, mendings)]
-    only = payable[0] if len(payable) == 1 else None
-    form = RequestPayment(
-        issuer=firm.credit_code if firm else "",
-        what=only.what if only else None,
-        amount=only.left if only else None,
+    contractor = parties.find_paper_provider(get_actor(), project) or award_queries.contractor_of(
+        get_actor().id
     )
-    form.what.choices = [SelectChoice(one.what, one.words) for one in payable]
-    kept = [_under(signed, one.what) for one in payable if one.what.startswith("retention")]
-    if kept:
+    contracts = [
+        contract
+        for contract in queries.contracts(project.id)
+        if contractor and contract.contractor_id == contractor.id
+    ]
+    repairs = retention_queries.of_firm(project.id, contractor.id) if contractor else []
+    payable = [*_under_each(project, contracts), *_for_mending(project, repairs)]
+    only_option = payable[0] if len(payable) == 1 else None
+    form = RequestPayment(
+        issuer=contractor.credit_code if contractor else "",
+        what=only_option.what if only_option else None,
+        amount=only_option.left if only_option else None,
+    )
+    form.what.choices = [SelectChoice(option.what, option.words) for option in payable]
+    retention_contracts = [
+        _under(contracts, option.what) for option in payable if option.what.startswith("retention")
+    ]
+    if retention_contracts:
         form.number.flags.required = False
-        numbers = _("、").join(n for one in kept if one for n in payment_queries.kept_from(one.id))
+        numbers = _("、").join(
+            invoice_number
+            for contract in retention_contracts
+            if contract
+            for invoice_number in payment_queries.kept_from(contract.id)
+        )
         form.number.description = _(
             "请质保金不用另开发票，这一项不填：它扣自发票%(numbers)s。", numbers=numbers
         )
 
-    def do(at: Any) -> None:
+    def submit_request(at: Any) -> None:
         """Store the invoice file and submit the payment request."""
-        under = _under(signed, form.what.data)
+        selected_contract = _under(contracts, form.what.data)
         kind, _colon, number = form.what.data.partition("@")[0].partition(":")
-        mending = next((row for row in mendings if kind == "mending" and str(row.id) == number), None)
-        one = queries.milestone_of(under.id, int(number)) if under and kind == "milestone" else None
+        repair = next((row for row in repairs if kind == "mending" and str(row.id) == number), None)
+        milestone = (
+            queries.milestone_of(selected_contract.id, int(number))
+            if selected_contract and kind == "milestone"
+            else None
+        )
         file_id = attach_project_file(
             project, form.invoice.prepared, form.number.data or _("发票"), at, public=False
         )
         amount, invoice = form.amount.data or ZERO, (form.issuer.data, form.number.data or "")
         payment_actions.request_payment(
-            get_actor(), project, kind, one, amount, invoice, at, file_id, mending, form.details(), under
+            get_actor(),
+            project,
+            kind,
+            milestone,
+            amount,
+            invoice,
+            at,
+            file_id,
+            repair,
+            form.details(),
+            selected_contract,
         )
 
     return handle_project_form(
         project,
         "project.request_payment",
         form,
-        do,
+        submit_request,
         title=_("请款"),
         lede=_("节点核实后才能请款；另外两个人核对、拨付，三步由三个不同的人办。"),
         label=_("提交请款"),
@@ -233,56 +269,60 @@ class Payable(NamedTuple):
     left: Money
 
 
-def _under_each(project: Project, signed: Sequence[Contract]) -> list[Payable]:
-    """Return the payment request form's options for all of a company's contracts with the project (`signed`),
+def _under_each(project: Project, contracts: Sequence[Contract]) -> list[Payable]:
+    """Return the payment request form's options for all of a company's contracts with the project (`contracts`),
     oldest first.
 
     Keys under earlier contracts end in the contract's position, as in `advance@1`.
     """
     earlier = [
         Payable(
-            f"{one.what}@{n}",
-            _("原合同%(number)s：%(what)s", number=contract.number, what=one.words),
-            one.left,
+            f"{option.what}@{position}",
+            _("原合同%(number)s：%(what)s", number=contract.number, what=option.words),
+            option.left,
         )
-        for n, contract in enumerate(signed[:-1], 1)
-        for one in _payable(project, contract)
+        for position, contract in enumerate(contracts[:-1], 1)
+        for option in _payable(project, contract)
     ]
-    return [*earlier, *_payable(project, signed[-1])] if signed else []
+    return [*earlier, *_payable(project, contracts[-1])] if contracts else []
 
 
-def _under(signed: Sequence[Contract], what: str) -> Contract | None:
-    """Return the contract among `signed` to which the payment request form's option `what` refers: the nth for a
+def _under(contracts: Sequence[Contract], option_key: str) -> Contract | None:
+    """Return the contract among `contracts` to which the payment request form's option `option_key` refers: the nth for a
     key ending in `@n`, else the latest; None if there are none.
     """
-    n = what.partition("@")[2]
-    return signed[int(n) - 1 if n else -1] if signed else None
+    position = option_key.partition("@")[2]
+    return contracts[int(position) - 1 if position else -1] if contracts else None
 
 
 def _payable(project: Project, contract: Contract) -> list[Payable]:
     """Return the advance, milestones and, after the warranty, retention still payable under one contract."""
-    left = payment_conditions.advance_left(contract)
-    found = [Payable("advance", _("预付款，还可请%(left)s", left=left), left)]
-    milestones = [(one, unasked) for one, unasked in payment_queries.payables(contract.id) if unasked]
+    remaining = payment_conditions.advance_left(contract)
+    options = [Payable("advance", _("预付款，还可请%(left)s", left=remaining), remaining)]
+    milestones = [
+        (milestone, unrequested)
+        for milestone, unrequested in payment_queries.payables(contract.id)
+        if unrequested
+    ]
     variation = queries.open_variation(project.id) if milestones and not contract.ended_at else None
-    for milestone, unasked in milestones:
-        left = unasked - payment_conditions.taken_by(variation, milestone)
-        words = _("节点“%(title)s”，还可请%(left)s", title=milestone.title, left=left)
-        found.append(Payable(f"milestone:{milestone.number}", words, left))
+    for milestone, unrequested in milestones:
+        remaining = unrequested - payment_conditions.taken_by(variation, milestone)
+        label = _("节点“%(title)s”，还可请%(left)s", title=milestone.title, left=remaining)
+        options.append(Payable(f"milestone:{milestone.number}", label, remaining))
     if project.retention_until and project.retention_until <= now().astimezone(ZONE).date():
-        left = retention_queries.left(contract, now())
-        found.append(Payable("retention", _("质保金，还可请%(left)s", left=left), left))
-    return [one for one in found if one.left > ZERO]
+        remaining = retention_queries.left(contract, now())
+        options.append(Payable("retention", _("质保金，还可请%(left)s", left=remaining), remaining))
+    return [option for option in options if option.left > ZERO]
 
 
-def _for_mending(project: Project, mendings: Sequence[Mending]) -> list[Payable]:
+def _for_mending(project: Project, repairs: Sequence[Mending]) -> list[Payable]:
     """Return the payable items for a company's repair orders."""
-    stands = retention_queries.standings(project.id, now()) if mendings else {}
-    left = [(row, stands[row.id].to_ask) for row in mendings]
+    balances = retention_queries.standings(project.id, now()) if repairs else {}
+    remaining_amounts = [(row, balances[row.id].to_ask) for row in repairs]
     return [
-        Payable(f"mending:{row.id}", _("代修费，最多%(amount)s", amount=rest), rest)
-        for row, rest in left
-        if rest > ZERO
+        Payable(f"mending:{row.id}", _("代修费，最多%(amount)s", amount=remaining), remaining)
+        for row, remaining in remaining_amounts
+        if remaining > ZERO
     ]
 
 
@@ -291,9 +331,9 @@ def _for_mending(project: Project, mendings: Sequence[Mending]) -> list[Payable]
 def verify_payment(code: str, number: int) -> Any:
     """Mark a payment request as verified and redirect to its page."""
     project = queries.project(code)
-    one = queries.payment(project.id, number)
+    payment_request = queries.payment(project.id, number)
     with publish() as at:
-        payment_actions.verify_payment(get_actor(), project, one, at)
+        payment_actions.verify_payment(get_actor(), project, payment_request, at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -302,9 +342,9 @@ def verify_payment(code: str, number: int) -> Any:
 def release_payment(code: str, number: int) -> Any:
     """Release a verified payment and redirect to its page."""
     project = queries.project(code)
-    one = queries.payment(project.id, number)
+    payment_request = queries.payment(project.id, number)
     with publish() as at:
-        payment_actions.release_payment(get_actor(), project, one, at)
+        payment_actions.release_payment(get_actor(), project, payment_request, at)
     return redirect(url_for("projects.payment", code=code, number=number), 303)
 
 
@@ -317,12 +357,14 @@ def return_payment(code: str, number: int) -> Any:
         get_actor().roles & {*payment_actions.get_verifying_roles(project), "supervisor", "finance"},
         NOT_ALLOWED,
     )
-    one = queries.payment(project.id, number)
+    payment_request = queries.payment(project.id, number)
     return handle_project_form(
         project,
         "project.return_payment",
         form,
-        lambda at: payment_actions.return_payment(get_actor(), project, one, form.reason.data or "", at),
+        lambda at: payment_actions.return_payment(
+            get_actor(), project, payment_request, form.reason.data or "", at
+        ),
         title=_("退回第%(n)d号请款", n=number),
         lede=_("退回后承接单位可以改好重新提交，发票可以再用。"),
         label=_("退回"),

@@ -73,12 +73,14 @@ def reinvite(
     require(project.state == "procuring", refusals.NOT_RUNNING)
     require(award_queries.award(project.id) is None, refusals.AWARD_STANDS)
     require(queries.open_variation(project.id) is None, refusals.VARIATION_OPEN)
-    before = award_queries.procurement(project.id)
-    require(before is None or before.opened_at is not None, refusals.NOT_OPENED)
-    require(may_reinvite(before), refusals.ALREADY_REINVITED)
+    previous = award_queries.procurement(project.id)
+    require(previous is None or previous.opened_at is not None, refusals.NOT_OPENED)
+    require(may_reinvite(previous), refusals.ALREADY_REINVITED)
     waiting.complete_task(project, "award", now)
-    kept = {one.what: one.file.id for one in papers_that_hold(before)}
-    return _invite(by, project, text, opens_at, _next_attempt(before), now, {**kept, **(papers or {})})
+    carried_documents = {document.what: document.file.id for document in papers_that_hold(previous)}
+    return _invite(
+        by, project, text, opens_at, _next_attempt(previous), now, {**carried_documents, **(papers or {})}
+    )
 
 
 def may_reinvite(before: Procurement | None) -> bool:
@@ -92,18 +94,18 @@ def may_reinvite(before: Procurement | None) -> bool:
     return _counts_for_nothing(before) or rescoped_since(before) or cut_short(before)
 
 
-def _next_attempt(before: Procurement | None) -> int:
-    """Return the attempt number, 1 or 2, of the invitation to quote that follows `before`."""
-    if before is None or _counts_for_nothing(before):
+def _next_attempt(previous: Procurement | None) -> int:
+    """Return the attempt number, 1 or 2, of the invitation to quote that follows `previous`."""
+    if previous is None or _counts_for_nothing(previous):
         return 1
-    return before.attempt if cut_short(before) else 2
+    return previous.attempt if cut_short(previous) else 2
 
 
 def cut_short(invitation: Procurement) -> bool:
     """Return whether holidays added later left bidders too few working days; the attempt then does not count."""
     project = queries.by_id(invitation.project_id)
-    first = places.due_after(invitation.invited_at, pack_of(project).quote_days)
-    return invitation.method == "several" and invitation.opens_at < first
+    earliest_opening = places.due_after(invitation.invited_at, pack_of(project).quote_days)
+    return invitation.method == "several" and invitation.opens_at < earliest_opening
 
 
 def _counts_for_nothing(invitation: Procurement) -> bool:
@@ -147,23 +149,28 @@ def _invite(
     opens_at: datetime,
     attempt: int,
     now: datetime,
-    papers: Mapping[str, int],
+    documents: Mapping[str, int],
 ) -> Procurement:
     """Create, publish and return an invitation to quote, and notify eligible bidders.
 
     Raises `Refused` if the quoting period is too short or a required reason is missing.
     """
-    pack, how = pack_of(project), method(project)
-    require(how == "several" or text.strip(), refusals.REASON_NEEDED)
+    ruleset, procurement_method = pack_of(project), method(project)
+    require(procurement_method == "several" or text.strip(), refusals.REASON_NEEDED)
     require(opens_at > now, refusals.OPENS_TOO_SOON)
-    first = earliest(project, now)
-    require(opens_at >= first, refusals.TOO_SHORT_TO_QUOTE, days=pack.quote_days, at=first)
+    earliest_opening = earliest(project, now)
+    require(
+        opens_at >= earliest_opening,
+        refusals.TOO_SHORT_TO_QUOTE,
+        days=ruleset.quote_days,
+        at=earliest_opening,
+    )
     invitation = Procurement(
         project_id=project.id,
         number=queries.next_number(Procurement, project.id),
         attempt=attempt,
-        method=how,
-        need=1 if how == "single" else pack.quotations,
+        method=procurement_method,
+        need=1 if procurement_method == "single" else ruleset.quotations,
         text=text,
         public_key=keys.pairs().make(),
         invited_by=by.id,
@@ -177,29 +184,36 @@ def _invite(
     db.session.add(invitation)
     db.session.flush()
     db.session.add_all(
-        ProcurementFile(procurement_id=invitation.id, file_id=file, what=what)
-        for what, file in papers.items()
+        ProcurementFile(procurement_id=invitation.id, file_id=file, what=kind)
+        for kind, file in documents.items()
     )
     db.session.flush()
-    journal.write_audit_entry(by, "project.invite", project.ref, now, number=invitation.number, method=how)
+    journal.write_audit_entry(
+        by, "project.invite", project.ref, now, number=invitation.number, method=procurement_method
+    )
     waiting.open_task(project, "open", "officer", now, due=opens_at + timedelta(days=1))
     inbox.send_notification(
         _invited(project, now), build_message(INVITED, title=project.title, at=opens_at), url(project), now
     )
-    words = build_message(
+    message = build_message(
         INVITATION, code=project.code, title=project.title, need=invitation.need, opens=opens_at
     )
-    facts = {"attempt": attempt, "method": how, "opens_at": opens_at.isoformat(), "text": text}
-    hashes = {"documents": [one.file.sha256.hex() for one in papers_of(invitation)]} if papers else {}
-    disclose(project, "invite", words, now, facts | hashes)
+    facts = {"attempt": attempt, "method": procurement_method, "opens_at": opens_at.isoformat(), "text": text}
+    hashes = (
+        {"documents": [document.file.sha256.hex() for document in papers_of(invitation)]} if documents else {}
+    )
+    disclose(project, "invite", message, now, facts | hashes)
     return invitation
 
 
 def _invited(project: Project, now: datetime) -> list[int]:
     """Return the ids of the area's contractor representatives to invite, excluding proposers and those suspended."""
-    told = {h.person_id for h in people.holders(project.path, now, ("contractor",))}
-    told -= {*asked_queries.proposers(project), *db.session.scalars(firm_queries.select_suspended(now))}
-    return sorted(told)
+    invitee_ids = {holder.person_id for holder in people.holders(project.path, now, ("contractor",))}
+    invitee_ids -= {
+        *asked_queries.proposers(project),
+        *db.session.scalars(firm_queries.select_suspended(now)),
+    }
+    return sorted(invitee_ids)
 
 
 def restored(since: datetime, now: datetime) -> None:
@@ -207,10 +221,10 @@ def restored(since: datetime, now: datetime) -> None:
     for project, invitation in open_at(since):
         facts = {"title": project.title, "since": {"moment": since.isoformat()}}
         if now < invitation.opens_at and keys.pairs().private(invitation.public_key) is not None:
-            words = build_message(QUOTE_AGAIN, **facts, at=invitation.opens_at)
+            message = build_message(QUOTE_AGAIN, **facts, at=invitation.opens_at)
         else:
-            words = build_message(QUOTATIONS_LOST, **facts)
-        inbox.send_notification(_invited(project, now), words, url(project), now, at_once=True)
+            message = build_message(QUOTATIONS_LOST, **facts)
+        inbox.send_notification(_invited(project, now), message, url(project), now, at_once=True)
 
 
 def require_can_quote(
@@ -222,8 +236,8 @@ def require_can_quote(
     connected with the proposal's authors.
     """
     permit(by, "project.quote", project.place_id, project.path)
-    firm = firm_of(by)
-    return firm, validate_quotation(project, firm, amount, days, now)
+    contractor = firm_of(by)
+    return contractor, validate_quotation(project, contractor, amount, days, now)
 
 
 def validate_quotation(
@@ -252,8 +266,8 @@ def quote(
     Not even the bidder can read it before the opening. `instead` is the receipt current when the form was previewed
     (empty if none), so that resubmitting a stale page cannot restore an old quotation.
     """
-    firm, invitation = require_can_quote(by, project, amount, days, now)
-    return seal_quotation(by, project, invitation, firm, amount, days, text, now, instead)
+    contractor, invitation = require_can_quote(by, project, amount, days, now)
+    return seal_quotation(by, project, invitation, contractor, amount, days, text, now, instead)
 
 
 def seal_quotation(
@@ -270,11 +284,13 @@ def seal_quotation(
     """Encrypt and store a validated quotation. The caller checks permissions."""
     quotation = award_queries.own_quotation(invitation.id, firm.id)
     require(instead in (None, quotation.receipt if quotation else ""), refusals.QUOTED_MEANWHILE)
-    said = Quoted(project.code, invitation.number, firm.credit_code, amount.fen, days, text, sealing.salt())
+    content = Quoted(
+        project.code, invitation.number, firm.credit_code, amount.fen, days, text, sealing.salt()
+    )
     if quotation is None:
         quotation = Quotation(procurement_id=invitation.id, contractor_id=firm.id)
         db.session.add(quotation)
-    quotation.sealed, quotation.receipt = sealing.seal(invitation.public_key, said), said.receipt()
+    quotation.sealed, quotation.receipt = sealing.seal(invitation.public_key, content), content.receipt()
     quotation.at, quotation.withdrawn_at = now, None
     db.session.flush()
     journal.write_audit_entry(by, "project.quote", project.ref, now, number=invitation.number)
@@ -290,8 +306,8 @@ def require_not_suspended(firm: Contractor, now: datetime) -> None:
 def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     """Withdraw the bidder's quotation before the opening, erasing its content."""
     permit(by, "project.quote", project.place_id, project.path)
-    invitation, firm = _running(project, now, refusals.WITHDRAWING_OVER), firm_of(by)
-    quotation = award_queries.own_quotation(invitation.id, firm.id)
+    invitation, contractor = _running(project, now, refusals.WITHDRAWING_OVER), firm_of(by)
+    quotation = award_queries.own_quotation(invitation.id, contractor.id)
     require(quotation is not None and quotation.sealed is not None, refusals.NOT_QUOTED)
     assert quotation is not None
     quotation.sealed, quotation.withdrawn_at = None, now
@@ -299,9 +315,9 @@ def withdraw_quotation(by: Actor, project: Project, now: datetime) -> None:
     journal.write_audit_entry(by, "project.withdraw_quotation", project.ref, now, number=invitation.number)
 
 
-def _running(project: Project, now: datetime, over: Refusal = refusals.QUOTING_OVER) -> Procurement:
+def _running(project: Project, now: datetime, closed_refusal: Refusal = refusals.QUOTING_OVER) -> Procurement:
     """Return the invitation that is still accepting quotations; raises `Refused` if there is none or it has closed."""
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     in_time = project.state == "procuring" and invitation.opened_at is None and now < invitation.opens_at
-    require(in_time, over, at=invitation.opens_at)
+    require(in_time, closed_refusal, at=invitation.opens_at)
     return invitation

@@ -52,53 +52,56 @@ def award(by: Actor, project: Project, contractor_id: int, reason: str, now: dat
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is not None, refusals.NOT_OPENED)
     require(invitation.void_at is None, refusals.INVITATION_VOID)
-    quoted = award_queries.quotations(invitation.id)
-    require(quoted, refusals.NO_QUOTATION)
-    chosen = next((row for row in quoted if row[1].id == contractor_id), None)
-    quotation, firm = require_found(chosen, refusals.NO_QUOTATION)
+    quotations = award_queries.quotations(invitation.id)
+    require(quotations, refusals.NO_QUOTATION)
+    chosen = next((row for row in quotations if row[1].id == contractor_id), None)
+    quotation, contractor = require_found(chosen, refusals.NO_QUOTATION)
     require(quotation.id not in procurement_queries.awarded_before(invitation.id), refusals.AWARD_FELL)
-    require_not_suspended(firm, now)
-    require(firm.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
-    ties = note_ties(project, invitation, [one for _, one in quoted], now)
-    require(by.id not in {tie.person for tie in ties if tie.firm == firm.id}, refusals.TIED)
-    have = _require_enough(invitation, quoted, ties)
+    require_not_suspended(contractor, now)
+    require(contractor.person_id not in asked_queries.proposers(project), refusals.OWN_PROPOSAL)
+    ties = note_ties(project, invitation, [bidder for _, bidder in quotations], now)
+    require(by.id not in {tie.person for tie in ties if tie.firm == contractor.id}, refusals.TIED)
+    independent_count = _require_enough(invitation, quotations, ties)
     amount = quotation.amount or ZERO
     limit = ledger.balance(project.id, "committed")
     require(amount <= limit, refusals.TOO_DEAR, amount=amount, limit=limit)
-    alone = invitation.method == "single"
+    is_single_source = invitation.method == "single"
     require(
-        not alone or rules.method(amount, pack_of(project).quotations_from) == "single", refusals.ASKED_ALONE
+        not is_single_source or rules.method(amount, pack_of(project).quotations_from) == "single",
+        refusals.ASKED_ALONE,
     )
-    lowest = amount == quoted[0][0].amount
-    needed = rules.reason_needed(invitation.method, have, invitation.need, lowest)
-    require(not needed or reason.strip(), refusals.REASON_NEEDED)
-    made = _award(by, project, quotation, amount, reason, now)
+    is_lowest = amount == quotations[0][0].amount
+    needs_reason = rules.reason_needed(invitation.method, independent_count, invitation.need, is_lowest)
+    require(not needs_reason or reason.strip(), refusals.REASON_NEEDED)
+    new_award = _award(by, project, quotation, amount, reason, now)
     waiting.complete_task(project, "award", now)
-    inbox.send_notification([firm.person_id], build_message(AWARDED, title=project.title), url(project), now)
-    others = [one.person_id for _, one in quoted if one.person_id != firm.person_id]
-    words = build_message(NOT_AWARDED, title=project.title, firm=firm.name)
-    inbox.send_notification(others, words, f"{url(project)}/procurement", now, at_once=True)
-    _post_award(by, project, made, quoted, ties, now)
-    return made
+    inbox.send_notification(
+        [contractor.person_id], build_message(AWARDED, title=project.title), url(project), now
+    )
+    others = [bidder.person_id for _, bidder in quotations if bidder.person_id != contractor.person_id]
+    message = build_message(NOT_AWARDED, title=project.title, firm=contractor.name)
+    inbox.send_notification(others, message, f"{url(project)}/procurement", now, at_once=True)
+    _post_award(by, project, new_award, quotations, ties, now)
+    return new_award
 
 
 def _require_enough(
-    invitation: Procurement, quoted: Sequence[tuple[Quotation, Contractor]], ties: Sequence[Tie]
+    invitation: Procurement, quotations: Sequence[tuple[Quotation, Contractor]], ties: Sequence[Tie]
 ) -> int:
     """Return the number of independent quotations (related bidders count once); raise `Refused` if too few."""
-    have = procurement_rules.independent([firm.id for _, firm in quoted], ties)
-    require(have >= invitation.need or not cut_short(invitation), refusals.CUT_SHORT)
-    enough = rules.enough(have, invitation.need, invitation.attempt)
-    refusal = refusals.TOO_FEW if have == len(quoted) else refusals.TOO_FEW_TIED
-    require(enough, refusal, have=have, need=invitation.need, came=len(quoted))
-    return have
+    independent_count = procurement_rules.independent([contractor.id for _, contractor in quotations], ties)
+    require(independent_count >= invitation.need or not cut_short(invitation), refusals.CUT_SHORT)
+    enough = rules.enough(independent_count, invitation.need, invitation.attempt)
+    refusal = refusals.TOO_FEW if independent_count == len(quotations) else refusals.TOO_FEW_TIED
+    require(enough, refusal, have=independent_count, need=invitation.need, came=len(quotations))
+    return independent_count
 
 
 def _award(
     by: Actor, project: Project, quotation: Quotation, amount: Money, reason: str, now: datetime
 ) -> Award:
     """Store and return the award of a project to a quotation, with an audit trail entry."""
-    made = Award(
+    new_award = Award(
         project_id=project.id,
         quotation_id=quotation.id,
         contractor_id=quotation.contractor_id,
@@ -109,36 +112,38 @@ def _award(
         cancelled_at=None,
         cancelled_reason=None,
     )
-    db.session.add(made)
+    db.session.add(new_award)
     db.session.flush()
     journal.write_audit_entry(
-        by, "project.award", project.ref, now, contractor=made.contractor_id, fen=amount.fen
+        by, "project.award", project.ref, now, contractor=new_award.contractor_id, fen=amount.fen
     )
-    return made
+    return new_award
 
 
 def _post_award(
     by: Actor,
     project: Project,
-    made: Award,
-    quoted: Sequence[tuple[Quotation, Contractor]],
+    current_award: Award,
+    quotations: Sequence[tuple[Quotation, Contractor]],
     ties: Sequence[Tie],
     now: datetime,
     corrects: Notice | None = None,
 ) -> None:
     """Post the award notice E1, listing related bidders, optionally as a correction of an earlier one."""
-    firms = [firm for _, firm in quoted]
-    firm = next(one for one in firms if one.id == made.contractor_id)
-    words = build_message(AWARD, code=project.code, title=project.title, firm=firm.name, amount=made.amount)
+    bidders = [contractor for _, contractor in quotations]
+    contractor = next(bidder for bidder in bidders if bidder.id == current_award.contractor_id)
+    message = build_message(
+        AWARD, code=project.code, title=project.title, firm=contractor.name, amount=current_award.amount
+    )
     facts = {
-        "contractor": {"credit_code": firm.credit_code, "name": firm.name},
-        "fen": made.amount.fen,
-        "independent": procurement_rules.independent([one.id for one in firms], ties),
-        "quotations": len(quoted),
-        "reason": made.reason_told if corrects else made.reason,
-        "tied": tie_facts(ties, firms),
+        "contractor": {"credit_code": contractor.credit_code, "name": contractor.name},
+        "fen": current_award.amount.fen,
+        "independent": procurement_rules.independent([bidder.id for bidder in bidders], ties),
+        "quotations": len(quotations),
+        "reason": current_award.reason_told if corrects else current_award.reason,
+        "tied": tie_facts(ties, bidders),
     }
-    post(by, "E1", project, words, facts, now, corrects)
+    post(by, "E1", project, message, facts, now, corrects)
 
 
 def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now: datetime) -> None:
@@ -150,58 +155,64 @@ def award_upheld(by: Actor, project: Project, outcome: str, notice: Notice, now:
     """
     if project.state != "terminated" and queries.contract(project.id) is not None:
         return
-    made, over = award_queries.award(project.id), project.state == "terminated"
-    if made is None or not is_of_the_last(notice, project):
+    current_award, is_terminated = award_queries.award(project.id), project.state == "terminated"
+    if current_award is None or not is_of_the_last(notice, project):
         invitation = _standing_invitation(project, notice)
         if outcome != "procedure" or invitation is None:
             return
-        if made is None:
+        if current_award is None:
             _void(project, invitation, now)
-    if made is None or (over and outcome == "fact"):
+    if current_award is None or (is_terminated and outcome == "fact"):
         return
-    quotation = db.session.get_one(Quotation, made.quotation_id)
+    quotation = db.session.get_one(Quotation, current_award.quotation_id)
     invitation = db.session.get_one(Procurement, quotation.procurement_id)
     if outcome == "fact":
-        quoted = award_queries.quotations(invitation.id)
-        ties = note_ties(project, invitation, [firm for _, firm in quoted], now)
+        quotations = award_queries.quotations(invitation.id)
+        ties = note_ties(project, invitation, [contractor for _, contractor in quotations], now)
         waiting.complete_task(project, "contract", now)
-        _post_award(by, project, made, quoted, ties, now, notice)
+        _post_award(by, project, current_award, quotations, ties, now, notice)
         return
     if outcome == "procedure":
         invitation.void_at, invitation.void_why = now, outcome
-    cancel_award(by, project, made, notice.code, now)
-    words = build_message(CANCELLED_FOR_GOOD if over else CANCELLED, code=project.code, title=project.title)
-    disclose(project, "award_cancelled", words, now, {"outcome": outcome})
+    cancel_award(by, project, current_award, notice.code, now)
+    message = build_message(
+        CANCELLED_FOR_GOOD if is_terminated else CANCELLED, code=project.code, title=project.title
+    )
+    disclose(project, "award_cancelled", message, now, {"outcome": outcome})
 
 
 def drop_if_suspended(by: Actor, project: Project, now: datetime) -> bool:
     """Cancel the pending award if its contractor is suspended, publish that, and return whether it was cancelled."""
     permit(by, "project.drop_award", project.place_id, project.path)
-    made = award_queries.award(project.id) if project.state == "procuring" else None
-    if made is None or firm_queries.suspended_until(made.contractor_id, now) is None:
+    current_award = award_queries.award(project.id) if project.state == "procuring" else None
+    if current_award is None or firm_queries.suspended_until(current_award.contractor_id, now) is None:
         return False
-    firm = db.session.get_one(Contractor, made.contractor_id)
-    cancel_award(by, project, made, procurement_rules.FIRM_SUSPENDED, now)
-    words = build_message(DROPPED, code=project.code, title=project.title, firm=firm.name)
-    inbox.send_notification([firm.person_id, made.by_id], words, f"{url(project)}/procurement", now)
-    disclose(project, "award_cancelled", words, now, {"outcome": procurement_rules.FIRM_SUSPENDED})
+    contractor = db.session.get_one(Contractor, current_award.contractor_id)
+    cancel_award(by, project, current_award, procurement_rules.FIRM_SUSPENDED, now)
+    message = build_message(DROPPED, code=project.code, title=project.title, firm=contractor.name)
+    inbox.send_notification(
+        [contractor.person_id, current_award.by_id], message, f"{url(project)}/procurement", now
+    )
+    disclose(project, "award_cancelled", message, now, {"outcome": procurement_rules.FIRM_SUSPENDED})
     return True
 
 
 def _standing_invitation(project: Project, notice: Notice) -> Procurement | None:
     """Return the invitation to quote behind an award notice if awards can still be made from it, otherwise None."""
-    last = award_queries.procurement(project.id)
-    if project.state != "procuring" or last is None or last.void_at is not None:
+    invitation = award_queries.procurement(project.id)
+    if project.state != "procuring" or invitation is None or invitation.void_at is not None:
         return None
-    return last if last.opened_at is not None and last.opened_at <= notice.posted_at else None
+    return (
+        invitation if invitation.opened_at is not None and invitation.opened_at <= notice.posted_at else None
+    )
 
 
 def _void(project: Project, invitation: Procurement, now: datetime) -> None:
     """Void an invitation's quotations on procedural grounds and publish that."""
     invitation.void_at, invitation.void_why = now, "procedure"
     db.session.flush()
-    words = build_message(VOID, code=project.code, title=project.title, number=invitation.number)
-    disclose(project, "quotations_void", words, now, {"number": invitation.number, "why": "procedure"})
+    message = build_message(VOID, code=project.code, title=project.title, number=invitation.number)
+    disclose(project, "quotations_void", message, now, {"number": invitation.number, "why": "procedure"})
 
 
 def cancel_award(by: Actor, project: Project, made: Award, reason: str, now: datetime) -> None:

@@ -27,20 +27,27 @@ MOST_ASKED = 3
 
 def compare(holding: RoleHolding, now: datetime) -> None:
     """Record a new role holder's conflicts of interest with contractors that won awards in their area."""
-    who, role = holding.person_id, holding.role
-    ties = tie_queries.own_ties(who, role, now) if role in tie_queries.OFFICES else []
+    person_id, role = holding.person_id, holding.role
+    ties = tie_queries.own_ties(person_id, role, now) if role in tie_queries.OFFICES else []
     if not ties:
         return
     db.session.flush()
     path = db.session.get_one(Place, holding.place_id).path
-    won = db.session.execute(*_won([tie.firm for tie in ties], path)).all()
-    found = select(BidderTie.procurement_id, BidderTie.contractor_id, BidderTie.why)
-    known = {tuple(row) for row in db.session.execute(found.filter_by(person_id=who, role=role))}
-    new = {(one, firm, tie.why) for tie in ties for one, firm in won if firm == tie.firm} - known
-    if new:
-        rows = [(*row, who, role, bulk.encode_instant(now)) for row in sorted(new)]
+    awards = db.session.execute(*_won([tie.firm for tie in ties], path)).all()
+    stored_query = select(BidderTie.procurement_id, BidderTie.contractor_id, BidderTie.why)
+    stored_ties = {
+        tuple(row) for row in db.session.execute(stored_query.filter_by(person_id=person_id, role=role))
+    }
+    new_ties = {
+        (invitation_id, contractor_id, tie.why)
+        for tie in ties
+        for invitation_id, contractor_id in awards
+        if contractor_id == tie.firm
+    } - stored_ties
+    if new_ties:
+        rows = [(*row, person_id, role, bulk.encode_instant(now)) for row in sorted(new_ties)]
         bulk.insert_rows(BidderTie, "procurement_id contractor_id why person_id role at", rows)
-        _ask_for_another(role, {row[0] for row in new}, now)
+        _ask_for_another(role, {row[0] for row in new_ties}, now)
 
 
 def after_leaving(holding: RoleHolding, now: datetime) -> None:
@@ -79,8 +86,8 @@ def _ask_for_another(role: str, invitations: set[int], now: datetime) -> None:
     recused, in the projects of these invitations to quote.
     """
     today = now.astimezone(ZONE).date()
-    for wait in db.session.scalars(*_waits(role, list(invitations), today)).unique().all():
-        waiting.ask_for_another(queries.by_id(wait.project_id), wait.what, wait.holder, now, wait.ref_id)
+    for task in db.session.scalars(*_waits(role, list(invitations), today)).unique().all():
+        waiting.ask_for_another(queries.by_id(task.project_id), task.what, task.holder, now, task.ref_id)
 
 
 @built_once
@@ -88,25 +95,25 @@ def _waits(role: str, invitations: Collection[int], today: date) -> Select[Wait]
     """Select a few (`MOST_ASKED`) open tasks of `role` in the projects of these invitations to quote, first those
     in which every role holder has a conflict of interest.
     """
-    above = get_alias(Place, "above")
-    tied = exists().where(
+    parent_place = get_alias(Place, "above")
+    has_conflict = exists().where(
         BidderTie.person_id == RoleHolding.person_id, BidderTie.procurement_id == Procurement.id
     )
-    free = exists().where(
-        RoleHolding.place_id.in_([Place.id, Place.parent_id, above.parent_id]),
+    has_free_holder = exists().where(
+        RoleHolding.place_id.in_([Place.id, Place.parent_id, parent_place.parent_id]),
         RoleHolding.role == role,
         in_force(today),
-        ~tied.correlate(RoleHolding, Procurement),
+        ~has_conflict.correlate(RoleHolding, Procurement),
     )
     return (
         select(Wait)
         .join(Procurement, Procurement.project_id == Wait.project_id)
         .join(SubjectRow, SubjectRow.id == Wait.project_id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .outerjoin(above, above.id == Place.parent_id)
+        .outerjoin(parent_place, parent_place.id == Place.parent_id)
         .where(Procurement.id.in_(invitations), Wait.met_at.is_(None))
         .where(Wait.what.in_((*waiting.OF_OFFICES, "reclaim")))
         .where(case((Wait.what == "reclaim", "finance"), else_=Wait.holder) == role)
-        .order_by(free, Wait.id)
+        .order_by(has_free_holder, Wait.id)
         .limit(MOST_ASKED)
     )

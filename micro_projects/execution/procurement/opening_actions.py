@@ -44,8 +44,8 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     invitation = require_found(award_queries.procurement(project.id), refusals.NO_SUCH_PART)
     require(invitation.opened_at is None, refusals.ALREADY_OPENED)
     require(now >= invitation.opens_at, refusals.NOT_YET_OPEN, at=invitation.opens_at)
-    quoted = procurement_queries.sealed(invitation.id)
-    read = _unseal(invitation, quoted)
+    quotations = procurement_queries.sealed(invitation.id)
+    contents = _unseal(invitation, quotations)
     invitation.opened_at, invitation.opened_by = now, by.id
     db.session.flush()
     keys.destroy_once_opened(invitation.public_key)
@@ -53,8 +53,8 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
     waiting.open_task(
         project, "award", "officer", now, due=places.due_after(now, pack_of(project).award_days)
     )
-    journal.write_audit_entry(by, "project.open_quotations", project.ref, now, count=len(quoted))
-    if read is None:
+    journal.write_audit_entry(by, "project.open_quotations", project.ref, now, count=len(quotations))
+    if contents is None:
         invitation.void_at, invitation.void_why = now, "unreadable"
         db.session.flush()
         facts = {"number": invitation.number, "why": invitation.void_why}
@@ -66,60 +66,71 @@ def open_quotations(by: Actor, project: Project, now: datetime) -> Procurement:
             facts,
         )
         return invitation
-    for (quotation, _), one in zip(quoted, read, strict=True):
-        quotation.sealed, quotation.salt = None, one.salt
-        quotation.amount, quotation.days, quotation.text = one.amount, one.days or None, one.text
+    for (quotation, _), content in zip(quotations, contents, strict=True):
+        quotation.sealed, quotation.salt = None, content.salt
+        quotation.amount, quotation.days, quotation.text = content.amount, content.days or None, content.text
     db.session.flush()
-    _disclose(project, invitation, [firm for _, firm in quoted], read, now)
+    _disclose(project, invitation, [contractor for _, contractor in quotations], contents, now)
     return invitation
 
 
-def _unseal(invitation: Procurement, quoted: Sequence[tuple[Quotation, Contractor]]) -> list[Quoted] | None:
+def _unseal(
+    invitation: Procurement, quotations: Sequence[tuple[Quotation, Contractor]]
+) -> list[Quoted] | None:
     """Decrypt all quotations; return None if the key is lost or any is unreadable or names another bidder."""
     key = keys.pairs().private(invitation.public_key)
     if key is None:
-        return None if quoted else []
-    read = [sealing.unseal(key, quotation.sealed or b"", quotation.receipt) for quotation, _ in quoted]
-    fits = [
-        one for one, (_, firm) in zip(read, quoted, strict=True) if one and one.contractor == firm.credit_code
+        return None if quotations else []
+    contents = [
+        sealing.unseal(key, quotation.sealed or b"", quotation.receipt) for quotation, _ in quotations
     ]
-    return fits if len(fits) == len(quoted) else None
+    valid_contents = [
+        content
+        for content, (_, contractor) in zip(contents, quotations, strict=True)
+        if content and content.contractor == contractor.credit_code
+    ]
+    return valid_contents if len(valid_contents) == len(quotations) else None
 
 
 def _disclose(
     project: Project,
     invitation: Procurement,
-    firms: Sequence[Contractor],
-    read: Sequence[Quoted],
+    contractors: Sequence[Contractor],
+    contents: Sequence[Quoted],
     now: datetime,
 ) -> None:
     """Record ties between the bidders and publish the opened quotations, cheapest first."""
-    found_ = note_ties(project, invitation, firms, now)
-    independent = procurement_rules.independent([firm.id for firm in firms], found_)
-    names = {firm.credit_code: firm.name for firm in firms}
+    ties = note_ties(project, invitation, contractors, now)
+    independent = procurement_rules.independent([contractor.id for contractor in contractors], ties)
+    names = {contractor.credit_code: contractor.name for contractor in contractors}
     facts = {
         "independent": independent,
         "number": invitation.number,
         "quotations": [
             {
-                "contractor": one.contractor,
-                "days": one.days,
-                "fen": one.fen,
-                "name": names[one.contractor],
-                "receipt": one.receipt(),
-                "salt": one.salt,
-                "text": mark_user_text(one.text),
+                "contractor": content.contractor,
+                "days": content.days,
+                "fen": content.fen,
+                "name": names[content.contractor],
+                "receipt": content.receipt(),
+                "salt": content.salt,
+                "text": mark_user_text(content.text),
             }
-            for one in sorted(read, key=lambda one: one.fen)
+            for content in sorted(contents, key=lambda content: content.fen)
         ],
-        "tied": tie_facts(found_, firms),
+        "tied": tie_facts(ties, contractors),
     }
-    words = OPENED if independent == len(firms) else OPENED_TIED
-    known = {"code": project.code, "title": project.title, "count": len(firms), "independent": independent}
+    template = OPENED if independent == len(contractors) else OPENED_TIED
+    params = {
+        "code": project.code,
+        "title": project.title,
+        "count": len(contractors),
+        "independent": independent,
+    }
     disclose(
         project,
         "opened",
-        build_message(words, **{k: v for k, v in known.items() if f"%({k})" in words}),
+        build_message(template, **{key: value for key, value in params.items() if f"%({key})" in template}),
         now,
         facts,
     )
@@ -129,14 +140,14 @@ def note_ties(
     project: Project, invitation: Procurement, firms: Sequence[Contractor], now: datetime
 ) -> list[Tie]:
     """Detect bidders' relationships and conflicts of interest, store the new ones and return all found so far."""
-    known = [
+    stored_ties = [
         Tie(row.contractor_id, row.why, row.other_id, row.person_id, row.role or "")
         for row in procurement_queries.ties(invitation.id)
     ]
     bidders = tie_queries.bidders(firms, now)
-    all_ = procurement_rules.links(bidders)
-    all_ += procurement_rules.ties(bidders, tie_queries.overseers(project, now))
-    fresh = [tie for tie in all_ if tie not in known]
+    detected_ties = procurement_rules.links(bidders)
+    detected_ties += procurement_rules.ties(bidders, tie_queries.overseers(project, now))
+    new_ties = [tie for tie in detected_ties if tie not in stored_ties]
     db.session.add_all(
         BidderTie(
             procurement_id=invitation.id,
@@ -147,27 +158,27 @@ def note_ties(
             why=tie.why,
             at=now,
         )
-        for tie in fresh
+        for tie in new_ties
     )
     db.session.flush()
-    return [*known, *fresh]
+    return [*stored_ties, *new_ties]
 
 
 def tie_facts(found_: Sequence[Tie], firms: Sequence[Contractor]) -> list[dict[str, Any]]:
     """Return bidders' relationships and conflicts of interest as public log facts, with companies and people under
     their public names; only those of `firms` are included.
     """
-    called = {firm.id: firm.name for firm in firms}
+    contractor_names = {contractor.id: contractor.name for contractor in firms}
     names = people.names([tie.person for tie in found_ if tie.person is not None])
     return [
-        {"name": called[tie.firm], "other": called[tie.other], "why": tie.why}
+        {"name": contractor_names[tie.firm], "other": contractor_names[tie.other], "why": tie.why}
         if tie.other is not None
         else {
-            "name": called[tie.firm],
+            "name": contractor_names[tie.firm],
             "person": mark_person_name(names.get(tie.person or 0, "")),
             "role": tie.role,
             "why": tie.why,
         }
         for tie in found_
-        if tie.firm in called and (tie.other is None or tie.other in called)
+        if tie.firm in contractor_names and (tie.other is None or tie.other in contractor_names)
     ]

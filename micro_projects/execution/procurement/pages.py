@@ -56,65 +56,81 @@ def comparison(invitation: Procurement | None) -> Comparison:
 
     The number of queries does not depend on the number of quotations.
     """
-    quoted = award_queries.quotations(invitation.id) if invitation and invitation.opened_at else []
-    if not quoted or invitation is None:
+    quotations = award_queries.quotations(invitation.id) if invitation and invitation.opened_at else []
+    if not quotations or invitation is None:
         return Comparison([], 0, [])
     ties = procurement_queries.ties(invitation.id)
-    firms = {firm.id: firm for _quotation, firm in quoted}
+    contractors = {contractor.id: contractor for _quotation, contractor in quotations}
     names = people.names([tie.person_id for tie in ties if tie.person_id is not None])
-    records = firm_records.records(firms)
-    fell = procurement_queries.awarded_before(invitation.id)
-    replaced = procurement_queries.replaced(invitation.id) if fell else set()
-    suspended = procurement_queries.fell_by_suspension(invitation.id) if fell - replaced else set()
-    rest = procurement_queries.rest_for(invitation) if invitation.number > 1 else None
-    lowest = quoted[0][0].amount or ZERO
+    records = firm_records.records(contractors)
+    cancelled_ids = procurement_queries.awarded_before(invitation.id)
+    replaced = procurement_queries.replaced(invitation.id) if cancelled_ids else set()
+    suspended = procurement_queries.fell_by_suspension(invitation.id) if cancelled_ids - replaced else set()
+    remaining_budget = procurement_queries.rest_for(invitation) if invitation.number > 1 else None
+    lowest = quotations[0][0].amount or ZERO
     lines = [
         Line(
             quotation,
-            firm,
+            contractor,
             quotation.amount or ZERO,
             (quotation.amount or ZERO) - lowest,
-            records.get(firm.id, NEW),
-            quotation.id in fell - replaced,
+            records.get(contractor.id, NEW),
+            quotation.id in cancelled_ids - replaced,
             quotation.id in replaced,
             quotation.id in suspended,
         )
-        for quotation, firm in quoted
+        for quotation, contractor in quotations
     ]
-    found = [procurement_rules.Tie(tie.contractor_id, tie.why, other=tie.other_id) for tie in ties]
-    said = [_said(tie, firms, names) for tie in ties]
-    return Comparison(lines, procurement_rules.independent(list(firms), found), said, rest)
+    bidder_ties = [procurement_rules.Tie(tie.contractor_id, tie.why, other=tie.other_id) for tie in ties]
+    tie_descriptions = [_said(tie, contractors, names) for tie in ties]
+    return Comparison(
+        lines,
+        procurement_rules.independent(list(contractors), bidder_ties),
+        tie_descriptions,
+        remaining_budget,
+    )
 
 
-def _said(tie: BidderTie, firms: dict[int, Contractor], names: dict[int, str]) -> str:
+def _said(tie: BidderTie, contractors: dict[int, Contractor], names: dict[int, str]) -> str:
     """Describe, in one translated line, a bidder's relationship with another bidder or with a person who decides on
     or supervises the project.
     """
-    why, firm = _(procurement_rules.WHYS[tie.why]), firms[tie.contractor_id].name
+    reason, contractor = _(procurement_rules.WHYS[tie.why]), contractors[tie.contractor_id].name
     if tie.other_id is not None:
-        return str(_("%(firm)s和%(other)s：%(why)s", firm=firm, other=firms[tie.other_id].name, why=why))
+        return str(
+            _(
+                "%(firm)s和%(other)s：%(why)s",
+                firm=contractor,
+                other=contractors[tie.other_id].name,
+                why=reason,
+            )
+        )
     role = _(procurement_rules.OVERSEERS[str(tie.role)])
     name = names.get(tie.person_id or 0, "")
-    return str(_("%(firm)s和%(role)s%(name)s：%(why)s", firm=firm, role=role, name=name, why=why))
+    return str(_("%(firm)s和%(role)s%(name)s：%(why)s", firm=contractor, role=role, name=name, why=reason))
 
 
 def lede(invitation: Procurement | None, compared: Comparison, winner: str, award: Money | None) -> str:
     """Return the procurement page's lead sentence: the winner or the current status."""
-    came = len(compared.lines)
+    quotation_count = len(compared.lines)
     if invitation is None:
         return str(_("还没有邀请报价。"))
     if invitation.opened_at is None:
         return ""  # The template shows the formatted deadline instead.
     if invitation.void_at is not None:
-        why = _(procurement_rules.VOID[str(invitation.void_why)])
-        return str(_("这次邀请的报价已经作废（%(why)s），将重新邀请。", why=why))
+        reason = _(procurement_rules.VOID[str(invitation.void_why)])
+        return str(_("这次邀请的报价已经作废（%(why)s），将重新邀请。", why=reason))
     if award is not None:
-        return str(_("收到%(n)d份报价，由%(firm)s中选，%(amount)s。", n=came, firm=winner, amount=award))
+        return str(
+            _("收到%(n)d份报价，由%(firm)s中选，%(amount)s。", n=quotation_count, firm=winner, amount=award)
+        )
     if any(line.replaced for line in compared.lines):
         return str(_("原来中选的单位换下了，余下的工作要重新邀请报价。"))
-    if not came:
+    if not quotation_count:
         return str(_("报价已经开启，没有收到报价。"))
-    return str(_("收到%(n)d份报价，最低%(amount)s，正在确定中选单位。", n=came, amount=compared.lowest))
+    return str(
+        _("收到%(n)d份报价，最低%(amount)s，正在确定中选单位。", n=quotation_count, amount=compared.lowest)
+    )
 
 
 def lede_when_over(invitation: Procurement | None, came: int) -> str:
@@ -138,7 +154,7 @@ def record_of(record: Record) -> str:
     """Return a short translated summary of a contractor's performance record."""
     if not record.contracts:
         return str(_("第一次承接"))
-    said = str(_("承接过%(n)d个项目", n=record.contracts))
+    summary = str(_("承接过%(n)d个项目", n=record.contracts))
     if record.on_time is not None:
-        said = str(_("承接过%(n)d个项目，%(share)d%%按时", n=record.contracts, share=record.on_time))
-    return said + str(_("，%(n)d个没有做完就换了单位", n=record.replaced)) if record.replaced else said
+        summary = str(_("承接过%(n)d个项目，%(share)d%%按时", n=record.contracts, share=record.on_time))
+    return summary + str(_("，%(n)d个没有做完就换了单位", n=record.replaced)) if record.replaced else summary

@@ -55,7 +55,7 @@ def papers_of(invitation: Procurement | None) -> Sequence[Paper]:
     if invitation is None:
         return []
     papers = (Paper(*row) for row in db.session.execute(*_papers_of(invitation.id)))
-    return sorted(papers, key=lambda one: list(PAPERS).index(one.what))
+    return sorted(papers, key=lambda paper: list(PAPERS).index(paper.what))
 
 
 @built_once
@@ -132,8 +132,8 @@ def _awarded_before(procurement_id: int) -> Executable:
 def fell_by_suspension(procurement_id: int) -> set[int]:
     """Return the ids of an invitation's quotations whose award was cancelled because of a suspension."""
     query = select(Award.quotation_id).join(Quotation, Quotation.id == Award.quotation_id)
-    fell = (Quotation.procurement_id == procurement_id, Award.cancelled_reason == FIRM_SUSPENDED)
-    return set(db.session.scalars(query.where(*fell)))
+    conditions = (Quotation.procurement_id == procurement_id, Award.cancelled_reason == FIRM_SUSPENDED)
+    return set(db.session.scalars(query.where(*conditions)))
 
 
 def replaced(procurement_id: int) -> set[int]:
@@ -143,8 +143,8 @@ def replaced(procurement_id: int) -> set[int]:
         .join(Quotation, Quotation.id == Award.quotation_id)
         .join(Contract, Contract.award_id == Award.id)
     )
-    ended = (Quotation.procurement_id == procurement_id, Contract.ended_at.is_not(None))
-    return set(db.session.scalars(query.where(*ended)))
+    conditions = (Quotation.procurement_id == procurement_id, Contract.ended_at.is_not(None))
+    return set(db.session.scalars(query.where(*conditions)))
 
 
 def rest_for(invitation: Procurement) -> Money | None:
@@ -152,10 +152,10 @@ def rest_for(invitation: Procurement) -> Money | None:
     been replaced before it.
     """
     debit = get_alias(LedgerAccount, "debit")
-    inward = case((debit.kind == "committed", Posting.amount), else_=-Posting.amount)
+    signed_amount = case((debit.kind == "committed", Posting.amount), else_=-Posting.amount)
     credit = get_alias(LedgerAccount, "credit")
     query = (
-        select(func.sum(inward), func.count().filter(Posting.act == "replace"))
+        select(func.sum(signed_amount), func.count().filter(Posting.act == "replace"))
         .join(debit, debit.id == Posting.debit_id)
         .join(credit, credit.id == Posting.credit_id)
         .where(
@@ -164,8 +164,10 @@ def rest_for(invitation: Procurement) -> Money | None:
             or_(debit.kind == "committed", credit.kind == "committed"),
         )
     )
-    left, times = db.session.execute(query).one()
-    return (left if isinstance(left, Money) else Money(int(left))) if times else None
+    remaining, replacement_count = db.session.execute(query).one()
+    return (
+        (remaining if isinstance(remaining, Money) else Money(int(remaining))) if replacement_count else None
+    )
 
 
 def of_person(procurement_id: int, person_id: int) -> Quotation | None:

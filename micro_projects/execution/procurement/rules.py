@@ -72,42 +72,44 @@ class Tie:
 
 def links(bidders: Sequence[Bidder]) -> list[Tie]:
     """Return a `Tie` for each pair of bidders and each kind of detail they share (name, phone, address)."""
-    found = []
-    for a, b in combinations(sorted(bidders, key=lambda one: one.id), 2):
-        found += [Tie(a.id, why, other=b.id) for why in _shared(a.marks, b.marks)]
-    return found
+    bidder_ties = []
+    for first, second in combinations(sorted(bidders, key=lambda bidder: bidder.id), 2):
+        bidder_ties += [
+            Tie(first.id, reason, other=second.id) for reason in _shared(first.marks, second.marks)
+        ]
+    return bidder_ties
 
 
 def ties(bidders: Sequence[Bidder], overseers: Sequence[Overseer]) -> list[Tie]:
     """Return a `Tie` for each conflict of interest between a bidder and a person who decides or supervises."""
     return [
-        Tie(bidder.id, why, person=one.person_id, role=one.role)
-        for bidder in sorted(bidders, key=lambda one: one.id)
-        for one in overseers
-        for why in _whys(bidder, one)
+        Tie(bidder.id, reason, person=overseer.person_id, role=overseer.role)
+        for bidder in sorted(bidders, key=lambda bidder: bidder.id)
+        for overseer in overseers
+        for reason in _whys(bidder, overseer)
     ]
 
 
-def _whys(bidder: Bidder, one: Overseer) -> list[str]:
-    """Return the codes (such as `person`, `phone`, `declared`, `kin`) of the reasons why `one`, who decides on or
+def _whys(bidder: Bidder, overseer: Overseer) -> list[str]:
+    """Return the codes (such as `person`, `phone`, `declared`, `kin`) of the reasons why `overseer`, who decides on or
     supervises a project, has a conflict of interest with a bidder.
     """
-    whys = ["person"] if one.person_id == bidder.person_id else _shared(bidder.marks, one.marks)
-    if bidder.credit_code in one.credit_codes:
-        whys.append("declared")
+    reasons = ["person"] if overseer.person_id == bidder.person_id else _shared(bidder.marks, overseer.marks)
+    if bidder.credit_code in overseer.credit_codes:
+        reasons.append("declared")
     # A relative's phone and address are the member's own household's, so only the person or name is compared.
     names = {mark for mark in bidder.marks if mark[0] == "name"}
-    if any(kin == bidder.person_id or names & marks for kin, marks in (one.kin or {}).items()):
-        whys.append("kin")
-    return whys
+    if any(kin == bidder.person_id or names & marks for kin, marks in (overseer.kin or {}).items()):
+        reasons.append("kin")
+    return reasons
 
 
-def _shared(a: frozenset[Mark], b: frozenset[Mark]) -> list[str]:
+def _shared(marks: frozenset[Mark], other_marks: frozenset[Mark]) -> list[str]:
     """Return the kinds of identifying detail (address, phone, name) for which two parties' sets of (kind, hash)
     pairs share a value.
     """
-    shared = {kind for kind, _ in a & b}
-    return [why for why in WHYS if why in shared]
+    shared = {kind for kind, _ in marks & other_marks}
+    return [reason for reason in WHYS if reason in shared]
 
 
 def independent(bidders: Sequence[int], found: Sequence[Tie]) -> int:
@@ -115,8 +117,11 @@ def independent(bidders: Sequence[int], found: Sequence[Tie]) -> int:
     group = {bidder: bidder for bidder in bidders}
     for tie in found:
         if tie.other is not None and tie.firm in group and tie.other in group:
-            one, other = group[tie.firm], group[tie.other]
-            group = {bidder: one if of == other else of for bidder, of in group.items()}
+            target_group, merged_group = group[tie.firm], group[tie.other]
+            group = {
+                bidder: target_group if current_group == merged_group else current_group
+                for bidder, current_group in group.items()
+            }
     return len(set(group.values()))
 
 

@@ -42,12 +42,15 @@ def bidders(firms: Sequence[Contractor], now: datetime) -> list[Bidder]:
     """Return a `Bidder` for each contractor, with the hashes of its details in the past year."""
     marks: dict[int, set[tuple[str, bytes]]] = defaultdict(set)
     query = select(FirmMark.contractor_id, FirmMark.kind, FirmMark.mark).where(
-        FirmMark.contractor_id.in_([firm.id for firm in firms]),
+        FirmMark.contractor_id.in_([contractor.id for contractor in firms]),
         or_(FirmMark.until.is_(None), FirmMark.until > now - REMEMBERED),
     )
     for contractor_id, kind, mark in db.session.execute(query):
         marks[contractor_id].add((kind, mark))
-    return [Bidder(f.id, f.person_id, f.credit_code, frozenset(marks[f.id])) for f in firms]
+    return [
+        Bidder(contractor.id, contractor.person_id, contractor.credit_code, frozenset(marks[contractor.id]))
+        for contractor in firms
+    ]
 
 
 def overseers(project: Project, now: datetime) -> list[Overseer]:
@@ -64,23 +67,23 @@ def overseers(project: Project, now: datetime) -> list[Overseer]:
     roles += [("author", person_id) for person_id in sorted(filter(None, authors))]
     roles += [("supervisor", person_id) for person_id in sorted(parties.supervisors(project))]
     assert project.place_id is not None
-    roles += [("council_member", m.person_id) for m in council.members(project.place_id, today)]
+    roles += [("council_member", member.person_id) for member in council.members(project.place_id, today)]
     codes: dict[int, set[str]] = defaultdict(set)
     kin: dict[int, set[int]] = defaultdict(set)
-    declared = select(Interest.person_id, Interest.credit_code, Interest.kin_id).where(
+    interests_query = select(Interest.person_id, Interest.credit_code, Interest.kin_id).where(
         Interest.place_id == project.place_id, or_(Interest.until_on.is_(None), Interest.until_on > today)
     )
-    for person_id, credit_code, kin_id in db.session.execute(declared):
+    for person_id, credit_code, kin_id in db.session.execute(interests_query):
         codes[person_id] |= {credit_code} - {""}
         kin[person_id] |= {kin_id} if kin_id else set()
-    known = alike.marks_of({person_id for _, person_id in roles} | set().union(*kin.values()))
+    marks_by_person = alike.marks_of({person_id for _, person_id in roles} | set().union(*kin.values()))
     return [
         Overseer(
             person_id,
             role,
-            known[person_id],
+            marks_by_person[person_id],
             frozenset(codes[person_id]) if role == "council_member" else frozenset(),
-            {relative: known[relative] for relative in sorted(kin[person_id])}
+            {relative: marks_by_person[relative] for relative in sorted(kin[person_id])}
             if role == "council_member"
             else {},
         )
@@ -114,8 +117,8 @@ def barred_from(project: Project, request: PaymentRequest, now: datetime) -> set
     """
     if request.mending_id is None:
         return tied_to_payee(request.id)
-    firm = award_queries.contractor(request.invoice_issuer)
-    return {tie.person for tie in with_overseers(project, firm, now) if tie.person is not None}
+    contractor = award_queries.contractor(request.invoice_issuer)
+    return {tie.person for tie in with_overseers(project, contractor, now) if tie.person is not None}
 
 
 def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -> set[int]:
@@ -123,20 +126,22 @@ def mendings_barred(person_id: int, request_ids: Sequence[int], now: datetime) -
 
     Runs three queries, plus more per request only for people in a council's register of interests.
     """
-    declared = exists().where(Interest.place_id == SubjectRow.place_id, Interest.person_id == person_id)
+    has_declared_interest = exists().where(
+        Interest.place_id == SubjectRow.place_id, Interest.person_id == person_id
+    )
     query = (
-        select(PaymentRequest, Contractor, declared)
+        select(PaymentRequest, Contractor, has_declared_interest)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
         .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
         .where(PaymentRequest.id.in_(request_ids))
     )
     rows = db.session.execute(query).all()
-    own = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
-    tied = {tie.firm for tie in ties(bidders([row[1] for row in rows], now), [own])}
+    overseer = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
+    tied_ids = {tie.firm for tie in ties(bidders([row[1] for row in rows], now), [overseer])}
     return {
         request.id
-        for request, firm, in_register in rows
-        if firm.id in tied
+        for request, contractor, in_register in rows
+        if contractor.id in tied_ids
         or (in_register and person_id in barred_from(queries.by_id(request.project_id), request, now))
     }
 
@@ -147,14 +152,14 @@ def found_tied(person_id: int) -> ColumnElement[bool]:
 
     Only conflicts recorded in invitations to quote that the contractor won count.
     """
-    won = exists().where(
+    has_award = exists().where(
         Quotation.contractor_id == Contractor.id,
         Award.quotation_id == Quotation.id,
         BidderTie.procurement_id == Quotation.procurement_id,
         BidderTie.contractor_id == Quotation.contractor_id,
         BidderTie.person_id == person_id,
     )
-    return or_(Contractor.person_id == person_id, won)
+    return or_(Contractor.person_id == person_id, has_award)
 
 
 def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
@@ -162,41 +167,44 @@ def is_tied(person_id: int, firm_id: int, now: datetime) -> bool:
     return _tied_to_any(person_id, Contractor.id == firm_id, now)
 
 
-def _tied_to_any(person_id: int, firms: ColumnElement[bool], now: datetime) -> bool:
+def _tied_to_any(person_id: int, contractor_filter: ColumnElement[bool], now: datetime) -> bool:
     """Return whether a person has a recorded or newly detected conflict of interest with any contractor matching
-    the SQL condition `firms`.
+    the SQL condition `contractor_filter`.
     """
-    was = {
-        row[0]: row[1] for row in db.session.execute(select(Contractor, found_tied(person_id)).where(firms))
+    stored_conflicts = {
+        row[0]: row[1]
+        for row in db.session.execute(select(Contractor, found_tied(person_id)).where(contractor_filter))
     }
-    own = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
-    return any(was.values()) or bool(ties(bidders(list(was), now), [own]))
+    overseer = Overseer(person_id, "", alike.marks_of([person_id])[person_id])
+    return any(stored_conflicts.values()) or bool(ties(bidders(list(stored_conflicts), now), [overseer]))
 
 
 def own_ties(person_id: int, role: str, now: datetime) -> list[Tie]:
     """Return a person's current conflicts of interest with any contractor, looked up by the person's hashes."""
-    own = Overseer(person_id, role, alike.marks_of([person_id])[person_id])
-    firms = db.session.scalars(*_alike(person_id, [mark for _kind, mark in own.marks])).all()
-    return ties(bidders(firms, now), [own]) if firms else []
+    overseer = Overseer(person_id, role, alike.marks_of([person_id])[person_id])
+    contractors = db.session.scalars(*_alike(person_id, [mark for _kind, mark in overseer.marks])).all()
+    return ties(bidders(contractors, now), [overseer]) if contractors else []
 
 
 @built_once
 def _alike(person_id: int, marks: Sequence[bytes]) -> Select[Contractor]:
     """Build the query for contractors that the person represents or that share one of these identifying hashes."""
-    marked = select(FirmMark.contractor_id).where(FirmMark.mark.in_(marks))
-    spoken_for = select(Contractor.id).where(Contractor.person_id == person_id).correlate(None)
-    return select(Contractor).where(Contractor.id.in_(union(marked, spoken_for)))
+    matching_ids = select(FirmMark.contractor_id).where(FirmMark.mark.in_(marks))
+    represented_ids = select(Contractor.id).where(Contractor.person_id == person_id).correlate(None)
+    return select(Contractor).where(Contractor.id.in_(union(matching_ids, represented_ids)))
 
 
 def tied_firms(person_id: int, now: datetime) -> set[int]:
     """Return the ids of all contractors with which a person has a stored or current conflict of interest."""
-    won = exists().where(
+    has_award = exists().where(
         Quotation.procurement_id == BidderTie.procurement_id,
         Quotation.contractor_id == BidderTie.contractor_id,
         Award.quotation_id == Quotation.id,
     )
-    found = db.session.scalars(select(BidderTie.contractor_id).where(BidderTie.person_id == person_id, won))
-    return {*found, *(tie.firm for tie in own_ties(person_id, "", now))}
+    stored_ids = db.session.scalars(
+        select(BidderTie.contractor_id).where(BidderTie.person_id == person_id, has_award)
+    )
+    return {*stored_ids, *(tie.firm for tie in own_ties(person_id, "", now))}
 
 
 def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:
@@ -206,7 +214,7 @@ def require_untied(person_id: int, firm_id: int | None, now: datetime) -> None:
 
 def require_untied_from_payees(person_id: int, request_ids: Collection[int | None], now: datetime) -> None:
     """Raise `Refused` (403) if a person has a conflict of interest with the payee of any of these requests."""
-    if ids := [one for one in request_ids if one is not None]:
+    if ids := [request_id for request_id in request_ids if request_id is not None]:
         payees = select(PaymentRequest.invoice_issuer).where(PaymentRequest.id.in_(ids))
         require(not _tied_to_any(person_id, Contractor.credit_code.in_(payees), now), refusals.TIED_TO_FIRM)
 
@@ -215,8 +223,10 @@ def whole_finance_tied(path: str, firm_id: int, now: datetime, aside: Collection
     """Return whether an area has finance staff and all of them have a conflict with the contractor or are in
     `aside`.
     """
-    office = {one.person_id for one in people.holders(path, now, ("finance",))}
-    return bool(office) and all(one in aside or is_tied(one, firm_id, now) for one in office)
+    finance_ids = {holder.person_id for holder in people.holders(path, now, ("finance",))}
+    return bool(finance_ids) and all(
+        person_id in aside or is_tied(person_id, firm_id, now) for person_id in finance_ids
+    )
 
 
 def tied_to_winner(project_id: int, person_ids: Collection[int], now: datetime) -> set[int]:
@@ -224,6 +234,6 @@ def tied_to_winner(project_id: int, person_ids: Collection[int], now: datetime) 
     award = (award_queries.award(project_id) or find_imported_contract(project_id)) if person_ids else None
     if award is None:
         return set()
-    firm = db.session.get_one(Contractor, award.contractor_id)
-    they = [Overseer(one, "", marks) for one, marks in alike.marks_of(person_ids).items()]
-    return {tie.person for tie in ties(bidders([firm], now), they) if tie.person is not None}
+    contractor = db.session.get_one(Contractor, award.contractor_id)
+    candidates = [Overseer(person_id, "", marks) for person_id, marks in alike.marks_of(person_ids).items()]
+    return {tie.person for tie in ties(bidders([contractor], now), candidates) if tie.person is not None}

@@ -47,27 +47,31 @@ from micro_projects.web.transactions import begin_write
 def procurement(code: str) -> Any:
     """Show a project's invitation to quote and, once opened, the comparison of quotations."""
     by = get_actor_or_none()
-    whole = page_queries.load_project_page(code, by.id if by else 0)
-    project, invitation = whole.project, whole.procurement
-    compared = procurement_pages.comparison(invitation)
-    winner = whole.contractor.name if whole.contractor else ""
-    lede = procurement_pages.lede(invitation, compared, winner, whole.award.amount if whole.award else None)
-    if project.state == "terminated" and whole.award is None:
-        lede = procurement_pages.lede_when_over(invitation, len(compared.lines))
+    project_page = page_queries.load_project_page(code, by.id if by else 0)
+    project, invitation = project_page.project, project_page.procurement
+    comparison = procurement_pages.comparison(invitation)
+    winner = project_page.contractor.name if project_page.contractor else ""
+    lede = procurement_pages.lede(
+        invitation, comparison, winner, project_page.award.amount if project_page.award else None
+    )
+    if project.state == "terminated" and project_page.award is None:
+        lede = procurement_pages.lede_when_over(invitation, len(comparison.lines))
     return render_template(
         "execution/procurement/procurement.html",
-        whole=whole,
+        whole=project_page,
         project=project,
         invitation=invitation,
-        compared=compared,
+        compared=comparison,
         lede=lede,
-        notice=procurement_queries.open_to_objections(project.id, now()) if whole.award else None,
+        notice=procurement_queries.open_to_objections(project.id, now()) if project_page.award else None,
         own=procurement_queries.of_bidder(by, invitation),
         papers=procurement_queries.papers_of(invitation),
         paper_names=procurement_rules.PAPERS,
-        changing=None if whole.award or project.state != "procuring" else queries.open_variation(project.id),
+        changing=None
+        if project_page.award or project.state != "procuring"
+        else queries.open_variation(project.id),
         may_reinvite=lambda: procurement_actions.may_reinvite(invitation),
-        barred=lambda: whole.stands_aside or firm_queries.own_suspended_until(get_actor().id, now()),
+        barred=lambda: project_page.stands_aside or firm_queries.own_suspended_until(get_actor().id, now()),
         share_of=procurement_pages.share_of,
         record_of=procurement_pages.record_of,
         may=lambda name: may(by, name, project.place_id, project.path),
@@ -80,7 +84,7 @@ def procurement(code: str) -> Any:
 def procure(code: str) -> Any:
     """Show and handle the form for a project's first invitation to quote."""
     project = queries.project(code)
-    pack, form = pack_of(project), _invitation(project)
+    ruleset, form = pack_of(project), _invitation(project)
     amount, single = procurement_actions.money(project), procurement_actions.method(project) == "single"
     return handle_project_form(
         project,
@@ -97,7 +101,7 @@ def procure(code: str) -> Any:
         else _(
             "这个项目%(amount)s，至少要%(n)d家报价，最早%(at)s开启。",
             amount=amount,
-            n=pack.quotations,
+            n=ruleset.quotations,
             at=last_minute(procurement_actions.earliest(project, now())),
         ),
         label=_("公开邀请"),
@@ -108,26 +112,26 @@ def _invitation(project: Project) -> Invite:
     """Return the form for an invitation to quote, prefilled from the previous invitation or else the approved
     proposal.
     """
-    before, pack = award_queries.procurement(project.id), pack_of(project)
-    resolved = proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
-    text = or_blank(before.text_told if before else redact_version(resolved).wish if resolved else "")
-    if before is None and procurement_actions.method(project) == "single":
-        why = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(pack.quotations_from))
-        text = f"{text}\n{why}"
+    previous, ruleset = award_queries.procurement(project.id), pack_of(project)
+    version = proposals.versions([project.proposal_id or 0]).get(project.proposal_id or 0)
+    text = or_blank(previous.text_told if previous else redact_version(version).wish if version else "")
+    if previous is None and procurement_actions.method(project) == "single":
+        reason = _("金额不到%(from_)s，按规则只向一家询价。", from_=Money(ruleset.quotations_from))
+        text = f"{text}\n{reason}"
     opens = procurement_actions.usual_opening(project, now()).astimezone(ZONE)
     return Invite(data={"text": text, "opens_at": opens})
 
 
 def _papers(project: Project, form: Invite, at: datetime) -> dict[str, int]:
     """Attach the invitation's uploads to the project as public files; return their ids by document kind."""
-    kept = {}
-    for what, prepared in form.papers().items():
+    file_ids = {}
+    for kind, prepared in form.papers().items():
         file = attach_project_file(
-            project, prepared, f"{project.title}：{procurement_rules.PAPERS[what]}", at
+            project, prepared, f"{project.title}：{procurement_rules.PAPERS[kind]}", at
         )
         assert file is not None
-        kept[what] = file
-    return kept
+        file_ids[kind] = file
+    return file_ids
 
 
 @bp.route("/projects/<code>/reinvite", methods=["GET", "POST"])
@@ -136,10 +140,10 @@ def reinvite(code: str) -> Any:
     """Show and handle the form for a further invitation to quote."""
     project = queries.project(code)
     form = _invitation(project)
-    before = award_queries.procurement(project.id)
-    kept = procurement_queries.papers_that_hold(before)
+    previous = award_queries.procurement(project.id)
+    carried_documents = procurement_queries.papers_that_hold(previous)
     lede = _("家数不足或报价太高时，可以再邀请一次；第二次有一家以上就可以写明理由确定。")
-    if before is not None and procurement_actions.cut_short(before):
+    if previous is not None and procurement_actions.cut_short(previous):
         lede += " " + _("上一次报价期间有工作日改为放假，各单位的时间不够，那一次不计入邀请次数。")
     return handle_project_form(
         project,
@@ -151,7 +155,7 @@ def reinvite(code: str) -> Any:
         files=True,
         title=_("再邀请一次"),
         states=("procuring",),
-        lede=lede + (" " + _("上次附的图纸和清单照用，要换的重新上传。") if kept else ""),
+        lede=lede + (" " + _("上次附的图纸和清单照用，要换的重新上传。") if carried_documents else ""),
         label=_("公开邀请"),
     )
 
@@ -166,45 +170,47 @@ def quote(code: str) -> Any:
     project, form, by = queries.project(code), Quote(), get_actor()
     require(may(by, "project.quote", project.place_id, project.path), NOT_ALLOWED)
     require(project.state == "procuring", WRONG_STATE)
-    invitation, firm = award_queries.procurement(project.id), award_queries.contractor_of(by.id)
-    own = procurement_queries.of_bidder(by, invitation)
+    invitation, contractor = award_queries.procurement(project.id), award_queries.contractor_of(by.id)
+    own_quotation = procurement_queries.of_bidder(by, invitation)
     record_version(_which(invitation))
-    known: dict[str, Any] = {
+    context: dict[str, Any] = {
         "project": project,
         "code": code,
         "form": form,
         "invitation": invitation,
-        "firm": firm,
+        "firm": contractor,
     }
-    known |= {"papers": procurement_queries.papers_of(invitation), "paper_names": procurement_rules.PAPERS}
-    known["suspended"] = firm_queries.suspended_until(firm.id, now()) if firm else None
-    known["is_author"] = by.id in asked_queries.proposers(project)
+    context |= {"papers": procurement_queries.papers_of(invitation), "paper_names": procurement_rules.PAPERS}
+    context["suspended"] = firm_queries.suspended_until(contractor.id, now()) if contractor else None
+    context["is_author"] = by.id in asked_queries.proposers(project)
 
-    def page(extra: list[str] | None = None) -> str:
+    def render_page(extra: list[str] | None = None) -> str:
         """Render the form for submitting or replacing a sealed quotation."""
-        title = _("更换密封报价") if own else _("提交密封报价")
-        return render_template("execution/procurement/quote.html", **known, title=title, own=own, extra=extra)
+        title = _("更换密封报价") if own_quotation else _("提交密封报价")
+        return render_template(
+            "execution/procurement/quote.html", **context, title=title, own=own_quotation, extra=extra
+        )
 
     if request.method != "POST" or BACK in request.form:
-        return page()
+        return render_page()
     if not form.validate():
-        return page(), 422
+        return render_page(), 422
     amount, days, text = form.amount.data or ZERO, form.days.data or 0, form.text.data or ""
     try:
         if SEEN not in request.form:
             require_unchanged(_which(invitation))
             procurement_actions.require_can_quote(by, project, amount, days, now())
-            return _look_through(known, amount, own)
+            return _look_through(context, amount, own_quotation)
         with begin_write() as at:
             require_unchanged(_which(award_queries.procurement(project.id)))
             sealed = procurement_actions.quote(by, project, amount, days, text, at, request.form[SEEN])
     except Refused as refused:
-        return page(format_refusal_lines(refused)), refused.refusal.status
+        return render_page(format_refusal_lines(refused)), refused.refusal.status
     return render_template(
         "execution/procurement/quoted.html",
-        **known,
+        **context,
         sealed=sealed,
-        replaced=own is not None,
+        replaced=own_quotation is not None,
         words=in_words(amount),
     )
 
@@ -214,20 +220,20 @@ def _which(invitation: Procurement | None) -> int:
     return invitation.id if invitation else 0
 
 
-def _look_through(known: dict[str, Any], amount: Money, own: Quotation | None) -> str:
+def _look_through(context: dict[str, Any], amount: Money, own_quotation: Quotation | None) -> str:
     """Render the preview of a quotation for the bidder to check before it is sealed."""
-    project = known["project"]
-    money = procurement_actions.money(project)
-    before = procurement_queries.of_person(known["invitation"].id, get_actor().id)
+    project = context["project"]
+    budget = procurement_actions.money(project)
+    previous = procurement_queries.of_person(context["invitation"].id, get_actor().id)
     return render_template(
         "execution/procurement/quote_check.html",
-        **known,
-        own=own,
+        **context,
+        own=own_quotation,
         words=in_words(amount),
-        money=money,
-        doubt=procurement_rules.doubt(amount, money),
+        money=budget,
+        doubt=procurement_rules.doubt(amount, budget),
         seen_name=SEEN,
-        seen=before.receipt if before else "",
+        seen=previous.receipt if previous else "",
         back_name=BACK,
     )
 
@@ -259,9 +265,9 @@ def award(code: str) -> Any:
     project, form = queries.project(code), AwardForm()
     invitation = award_queries.procurement(project.id)
     opened = invitation is not None and invitation.opened_at is not None
-    quoted = award_queries.quotations(invitation.id) if invitation and opened else []
-    form.contractor.choices = choices(quoted)
-    require(not opened or quoted, refusals.NO_QUOTATION)
+    quotations = award_queries.quotations(invitation.id) if invitation and opened else []
+    form.contractor.choices = choices(quotations)
+    require(not opened or quotations, refusals.NO_QUOTATION)
     return handle_project_form(
         project,
         "project.award",
@@ -302,10 +308,15 @@ def choices(quoted: Sequence[tuple[Quotation, Contractor]]) -> list[SelectChoice
     """Return form choices for the opened quotations, labelled with bidder, price and duration."""
     return [
         SelectChoice(
-            firm.id,
-            _("%(firm)s：%(amount)s，%(n)d天", firm=firm.name, amount=quotation.amount, n=quotation.days)
+            contractor.id,
+            _(
+                "%(firm)s：%(amount)s，%(n)d天",
+                firm=contractor.name,
+                amount=quotation.amount,
+                n=quotation.days,
+            )
             if quotation.days
-            else _("%(firm)s：%(amount)s", firm=firm.name, amount=quotation.amount),
+            else _("%(firm)s：%(amount)s", firm=contractor.name, amount=quotation.amount),
         )
-        for quotation, firm in quoted
+        for quotation, contractor in quoted
     ]

@@ -71,13 +71,13 @@ def bear(
     db.session.flush()
     journal.write_audit_entry(by, "project.bear", project.ref, now, proposal=proposal.id, cost=cost.fen)
     apply_transition(project, MACHINE, "fund", by=by, at=now)
-    pack = pack_of(project)
-    if kind_rules.may_purchase(project.paperwork, cost, pack):
+    ruleset = pack_of(project)
+    if kind_rules.may_purchase(project.paperwork, cost, ruleset):
         waiting.open_task(project, "purchase", "worker", now, due=places.due_after(now, RECORD_DAYS))
     else:
-        waiting.open_task(project, "procure", "officer", now, due=places.due_after(now, pack.procure_days))
-    words = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
-    funds.commit(by, subject, cost, words, now, urgent=urgent)
+        waiting.open_task(project, "procure", "officer", now, due=places.due_after(now, ruleset.procure_days))
+    message = build_message(FUNDED, code=project.code, title=project.title, amount=cost)
+    funds.commit(by, subject, cost, message, now, urgent=urgent)
     project_hooks.project_funded.emit(project, by, now)
     return project
 

@@ -87,14 +87,14 @@ def handle_project_form(
         scan.validate_on_submit()  # first, so that the upload survives an error in the main form
         context |= {"paper_provider": provider, "paper_scan": scan, "files": True}
 
-    def save(at: datetime) -> Any:
+    def run_action(at: datetime) -> Any:
         """Run the command, after recording the paper document if there must be one."""
         if provider is not None:
             file_id = attach_project_file(project, scan.paper.prepared, PAPERS[kind], at, public=False)
             enter_paper(get_actor(), project, provider, kind, file_id, at)
         return do(at)
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the project form, with any error."""
         return render_template(
             template,
@@ -106,7 +106,9 @@ def handle_project_form(
             **context,
         )
 
-    return handle_form(form, save, page, back or url_for("projects.project", code=code), within=publish)
+    return handle_form(
+        form, run_action, render_page, back or url_for("projects.project", code=code), within=publish
+    )
 
 
 def as_shown(
@@ -120,13 +122,13 @@ def as_shown(
     """
     record_version(shown.id if shown else 0)
 
-    def guarded(at: datetime) -> Any:
+    def run_if_unchanged(at: datetime) -> Any:
         """Run the command, unless the record it applies to was replaced after the page was loaded."""
-        if one := there():
-            require_unchanged(one.id)
+        if current := there():
+            require_unchanged(current.id)
         return do(at)
 
-    return guarded
+    return run_if_unchanged
 
 
 def attach_project_file(

@@ -67,17 +67,17 @@ def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
     """Build the query for the people with an interest in a project: authors, contractors and those tied to the
     winner. With `households`, the households of authors and of staff who made a purchase are included.
     """
-    firms = (
+    awardees = (
         select(Contractor.person_id)
         .join(Award, Award.contractor_id == Contractor.id)
         .where(Award.project_id == project_id, Award.cancelled_at.is_(None))
     )
-    signed = (
+    signatories = (
         select(Contractor.person_id)
         .join(Contract, Contract.contractor_id == Contractor.id)
         .where(Contract.project_id == project_id)
     )
-    mends = (
+    repairers = (
         select(Contractor.person_id)
         .join(Mending, Mending.contractor_id == Contractor.id)
         .where(Mending.project_id == project_id)
@@ -94,12 +94,12 @@ def _interested(project_id: int, *, households: bool) -> CompoundSelect[int]:
             BidderTie.person_id.is_not(None),
         )
     )
-    buyers = signed.where(Contractor.kind == "staff")
+    buyers = signatories.where(Contractor.kind == "staff")
     return union(
         authors,
-        firms,
-        signed,
-        mends,
+        awardees,
+        signatories,
+        repairers,
         tied,
         *([select_households(authors), select_households(buyers)] if households else []),
     )
@@ -116,38 +116,42 @@ def has_interest(person_id: int) -> ColumnElement[bool]:
     )
 
 
-def _tied(who: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Return the SQL condition that a recorded conflict of interest (`BidderTie`) matching `who` exists with the
+def _tied(person_filter: ColumnElement[bool]) -> ColumnElement[bool]:
+    """Return the SQL condition that a recorded conflict of interest (`BidderTie`) matching `person_filter` exists with the
     bidder awarded the outer query's `Project`.
     """
-    won, invited = get_alias(Award, "won"), get_alias(Procurement, "invited")
+    award, invitation = get_alias(Award, "won"), get_alias(Procurement, "invited")
     return exists().where(
-        won.project_id == Project.id,
-        won.cancelled_at.is_(None),
-        invited.project_id == Project.id,
-        BidderTie.procurement_id == invited.id,
-        BidderTie.contractor_id == won.contractor_id,
-        who,
+        award.project_id == Project.id,
+        award.cancelled_at.is_(None),
+        invitation.project_id == Project.id,
+        BidderTie.procurement_id == invitation.id,
+        BidderTie.contractor_id == award.contractor_id,
+        person_filter,
     )
 
 
 def has_interest_in(person_id: int, project_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     """Return a SQL condition that a person or their household has an interest in the project `project_id`."""
     reader = get_alias(Person, "reader")
-    they = select(reader.id).where(reader.id == person_id)
-    home = select_households(they).union(they)
-    theirs = select(Contractor.id).where(Contractor.person_id.in_(home))
-    works = (
+    person = select(reader.id).where(reader.id == person_id)
+    household = select_households(person).union(person)
+    contractor_ids = select(Contractor.id).where(Contractor.person_id.in_(household))
+    contractor_conditions = (
         exists().where(
-            Award.project_id == Project.id, Award.cancelled_at.is_(None), Award.contractor_id.in_(theirs)
+            Award.project_id == Project.id,
+            Award.cancelled_at.is_(None),
+            Award.contractor_id.in_(contractor_ids),
         ),
-        exists().where(Contract.project_id == Project.id, Contract.contractor_id.in_(theirs)),
-        exists().where(Mending.project_id == Project.id, Mending.contractor_id.in_(theirs)),
+        exists().where(Contract.project_id == Project.id, Contract.contractor_id.in_(contractor_ids)),
+        exists().where(Mending.project_id == Project.id, Mending.contractor_id.in_(contractor_ids)),
     )
-    part = or_(
-        Project.proposal_id.in_(select_written(person_id)), _tied(BidderTie.person_id.in_(home)), *works
+    is_involved = or_(
+        Project.proposal_id.in_(select_written(person_id)),
+        _tied(BidderTie.person_id.in_(household)),
+        *contractor_conditions,
     )
-    return exists().where(Project.id == project_id, part).correlate_except(Project)
+    return exists().where(Project.id == project_id, is_involved).correlate_except(Project)
 
 
 def firms(project_id: int) -> set[str]:
@@ -179,14 +183,16 @@ def owns_file(by: Actor, file: File) -> bool | None:
         .join(EvidenceFile, EvidenceFile.milestone_id == Milestone.id)
         .where(EvidenceFile.file_id == file.id)
     )
-    speaker = db.session.scalar(union(invoice, evidence))
-    return None if speaker is None else speaker == by.person_id and "contractor" in by.roles
+    representative_id = db.session.scalar(union(invoice, evidence))
+    return (
+        None if representative_id is None else representative_id == by.person_id and "contractor" in by.roles
+    )
 
 
 def location(proposal_id: int, version: int) -> str:
     """Return the location given in a version of a proposal, or an empty string."""
-    found_ = db.session.get(ProposalVersion, (proposal_id, version))
-    return found_.location if found_ else ""
+    proposal_version = db.session.get(ProposalVersion, (proposal_id, version))
+    return proposal_version.location if proposal_version else ""
 
 
 def resolved_cost(proposal_id: int) -> Money | None:
@@ -282,7 +288,7 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
     overdue = exists().where(
         Wait.project_id == Project.id, Wait.what == "reclaim", Wait.overdue_at.is_not(None)
     )
-    owed = (
+    owes_after_termination = (
         select(Termination.id)
         .where(
             Termination.project_id == Project.id,
@@ -291,23 +297,23 @@ def cycle_waits(cycle_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
         )
         .exists()
     )
-    replaced = (
+    owes_after_replacement = (
         select(AdvanceOwed.contract_id)
         .where(AdvanceOwed.project_id == Project.id, AdvanceOwed.returned_at.is_(None))
         .exists()
     )
-    asks = exists().where(
+    has_open_claim = exists().where(
         Wait.project_id == Project.id,
         Wait.what.in_((*ASKS, "reclaim")),
         Wait.met_at.is_(None),
         Wait.overdue_at.is_(None),
     )
-    asked = exists().where(
+    has_open_payment = exists().where(
         PaymentRequest.project_id == Project.id,
         PaymentRequest.state.in_(OPEN_PAYMENTS),
         PaymentRequest.kind.not_in(KEPT),
     )
-    back = and_(or_(owed, replaced), ~overdue)
-    going = or_(Project.state.not_in(MACHINE.finals), back, asks, asked)
+    awaits_repayment = and_(or_(owes_after_termination, owes_after_replacement), ~overdue)
+    unfinished = or_(Project.state.not_in(MACHINE.finals), awaits_repayment, has_open_claim, has_open_payment)
     query = select(Project.id).join(SubjectRow, SubjectRow.id == Project.id)
-    return query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == Project.KIND, going).exists()
+    return query.where(SubjectRow.cycle_id == cycle_id, SubjectRow.kind == Project.KIND, unfinished).exists()

@@ -45,12 +45,12 @@ class ProjectFilter:
 
 def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
     """Build the query for what the cards of a community's projects show."""
-    before, after = aliased(File), aliased(File)
+    before_photo, after_photo = aliased(File), aliased(File)
     acceptance = select(func.max(Acceptance.id)).where(Acceptance.project_id == Project.id).correlate(Project)
-    done = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
+    progress = select(func.coalesce(func.sum(Milestone.weight), 0)).where(
         Milestone.contract_id == Contract.id, Milestone.state == "verified"
     )
-    late = select(func.count()).where(
+    overdue_count = select(func.count()).where(
         Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.due_at <= now
     )
     return (
@@ -66,10 +66,10 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
             Project.approved,
             Contractor.name.label("contractor"),
             Contract.ends_on,
-            done.correlate(Contract).scalar_subquery().label("done"),
-            late.correlate(Project).scalar_subquery().label("late"),
-            case((after.id.is_not(None), before.token)).label("before"),
-            func.coalesce(after.token, photos.first(Project.proposal_id)).label("photo"),
+            progress.correlate(Contract).scalar_subquery().label("done"),
+            overdue_count.correlate(Project).scalar_subquery().label("late"),
+            case((after_photo.id.is_not(None), before_photo.token)).label("before"),
+            func.coalesce(after_photo.token, photos.first(Project.proposal_id)).label("photo"),
         )
         .select_from(SubjectRow)
         .join(Project, Project.id == SubjectRow.id)
@@ -77,38 +77,40 @@ def select_cards(place_id: int, now: datetime) -> Select[*tuple[Any, ...]]:
         .outerjoin(Contract, (Contract.project_id == Project.id) & Contract.ended_at.is_(None))
         .outerjoin(Contractor, Contractor.id == Contract.contractor_id)
         .outerjoin(Acceptance, Acceptance.id == acceptance.scalar_subquery())
-        .outerjoin(before, before.id == Acceptance.before_file_id)
-        .outerjoin(after, after.id == Acceptance.after_file_id)
+        .outerjoin(before_photo, before_photo.id == Acceptance.before_file_id)
+        .outerjoin(after_photo, after_photo.id == Acceptance.after_file_id)
         .where(SubjectRow.place_id == place_id, SubjectRow.kind == Project.KIND)
     )
 
 
 def _select_imported_cards(place_id: int, columns: Sequence[str]) -> Select[*tuple[Any, ...]]:
     """Build the query for the same columns of imported projects; NULL where a ledger says nothing."""
-    line = ImportedProject
-    known: dict[str, Any] = {
-        "code": line.code,
-        "year": line.year,
-        "title": line.title,
-        "kind": line.kind,
+    imported = ImportedProject
+    imported_columns: dict[str, Any] = {
+        "code": imported.code,
+        "year": imported.year,
+        "title": imported.title,
+        "kind": imported.kind,
         "state": literal("imported"),
-        "stage": case((line.stage.in_(("finished", "terminated")), line.stage), else_="running"),
-        "approved": line.budget,
-        "contractor": line.contractor,
+        "stage": case((imported.stage.in_(("finished", "terminated")), imported.stage), else_="running"),
+        "approved": imported.budget,
+        "contractor": imported.contractor,
     }
-    query = select(*(known.get(name, null()).label(name) for name in columns))
-    return query.where(line.place_id == place_id, *_ONLY_IMPORTED)
+    query = select(*(imported_columns.get(name, null()).label(name) for name in columns))
+    return query.where(imported.place_id == place_id, *_ONLY_IMPORTED)
 
 
 def list_cards(
     place_id: int, wanted: ProjectFilter, now: datetime, after: str, limit: int
 ) -> Sequence[Row[*tuple[Any, ...]]]:
     """Return a page of cards that follows the project whose code (or id) is `after`."""
-    own = select_cards(place_id, now)
-    cards = union_all(own, _select_imported_cards(place_id, own.selected_columns.keys())).cte("cards")
+    native_cards = select_cards(place_id, now)
+    cards = union_all(
+        native_cards, _select_imported_cards(place_id, native_cards.selected_columns.keys())
+    ).cte("cards")
     card = cards.c
-    first = {"dearest": -card.approved, "cheapest": card.approved}.get(wanted.sort, -card.year)
-    query = select(cards).order_by(first, card.code).limit(limit)
+    sort_key = {"dearest": -card.approved, "cheapest": card.approved}.get(wanted.sort, -card.year)
+    query = select(cards).order_by(sort_key, card.code).limit(limit)
     for column, value in ((card.stage, wanted.stage), (card.kind, wanted.kind), (card.year, wanted.year)):
         if value:
             query = query.where(column == value)
@@ -119,14 +121,16 @@ def list_cards(
             card.title.icontains(wanted.words, autoescape=True) | (card.code == wanted.words.upper())
         )
     if after:
-        last = select(first, card.code).where((card.code == after) | (card.id == (parse_integer(after) or 0)))
-        query = query.where(tuple_(first, card.code) > last.correlate(None).scalar_subquery())
+        cursor = select(sort_key, card.code).where(
+            (card.code == after) | (card.id == (parse_integer(after) or 0))
+        )
+        query = query.where(tuple_(sort_key, card.code) > cursor.correlate(None).scalar_subquery())
     return db.session.execute(query).all()
 
 
 def list_years(place_id: int) -> list[int]:
     """Return the years in which a community has projects, newest first."""
-    own = select(Cycle.year).join(SubjectRow, SubjectRow.cycle_id == Cycle.id)
-    own = own.where(SubjectRow.place_id == place_id, SubjectRow.kind == Project.KIND)
+    native_years = select(Cycle.year).join(SubjectRow, SubjectRow.cycle_id == Cycle.id)
+    native_years = native_years.where(SubjectRow.place_id == place_id, SubjectRow.kind == Project.KIND)
     imported = select(ImportedProject.year).where(ImportedProject.place_id == place_id, *_ONLY_IMPORTED)
-    return sorted(db.session.scalars(union(own, imported)), reverse=True)
+    return sorted(db.session.scalars(union(native_years, imported)), reverse=True)

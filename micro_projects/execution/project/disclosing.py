@@ -103,10 +103,16 @@ def take(project: Project, act: str, *, by: Actor, at: datetime, **facts: Any) -
 
     Only for transitions that no other log entry announces (the keys of `MOVED`), such as `replace`.
     """
-    was = project.state
+    previous_state = project.state
     apply_transition(project, MACHINE, act, by=by, at=at, **facts)
-    words = build_message(MOVED[act], code=project.code, title=project.title)
-    disclose(project, "moved", words, at, {"became": project.state, "project": project.code, "was": was})
+    message = build_message(MOVED[act], code=project.code, title=project.title)
+    disclose(
+        project,
+        "moved",
+        message,
+        at,
+        {"became": project.state, "project": project.code, "was": previous_state},
+    )
 
 
 def on(day: date) -> dict[str, str]:

@@ -106,13 +106,13 @@ class Invite(Form):
 
     def papers(self) -> dict[str, Prepared]:
         """Return the documents uploaded with an invitation to quote, keyed by kind (`drawing`, `bill`, `other`)."""
-        chosen_ = {name: self[name].prepared for name in PAPERS}
-        return {name: one for name, one in chosen_.items() if one is not None}
+        uploads = {name: self[name].prepared for name in PAPERS}
+        return {name: upload for name, upload in uploads.items() if upload is not None}
 
     def when(self) -> datetime:
         """Return the entered time for opening the quotations, in the local time zone."""
-        typed: datetime = self.opens_at.data
-        return typed.replace(tzinfo=ZONE)
+        local_time: datetime = self.opens_at.data
+        return local_time.replace(tzinfo=ZONE)
 
 
 class Quote(Form):

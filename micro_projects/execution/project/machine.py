@@ -33,8 +33,14 @@ MACHINE = Machine(
         step("rectifying", "rectified", "acceptance", "supervisor", "X8"),
         step("acceptance", "accept", "accepted", "officer", "X8"),
         # After an upheld objection to notice E3.
-        *(step(s, "return_to_rectify", "rectifying", "officer district panel", "E3") for s in _OBJECTABLE),
-        *(step(s, "accept_again", "acceptance", "officer district panel", "E3") for s in _OBJECTABLE),
+        *(
+            step(source, "return_to_rectify", "rectifying", "officer district panel", "E3")
+            for source in _OBJECTABLE
+        ),
+        *(
+            step(source, "accept_again", "acceptance", "officer district panel", "E3")
+            for source in _OBJECTABLE
+        ),
         step("accepted", "begin_settling", "settling", CLOCK, "E3"),
         step("settling", "settle", "settled", "finance", "X9"),
         step("settled", "begin_evaluation", "evaluating", CLOCK, "X10"),
@@ -95,7 +101,10 @@ MILESTONE = Machine(
         step("delivered", "return", "planned", "supervisor", "X5"),
         step("inspected", "verify", "verified", "worker officer", "X5"),
         step("inspected", "return", "planned", "worker", "X5"),
-        *(step(s, "drop", "dropped", "officer finance", "X3") for s in ("planned", "delivered", "inspected")),
+        *(
+            step(source, "drop", "dropped", "officer finance", "X3")
+            for source in ("planned", "delivered", "inspected")
+        ),
     ),
     finals=("verified", "dropped"),
 )
@@ -148,7 +157,10 @@ VARIATION = Machine(
         step("noticed", "take_effect", "effective", CLOCK, "X6"),
         step("noticed", "void", "void", "officer district panel", "E6"),
         # The project was terminated, or the amount can no longer be posted.
-        *(step(s, "lapse", "lapsed", f"officer {CLOCK}", "X6") for s in ("proposed", "moved", "noticed")),
+        *(
+            step(source, "lapse", "lapsed", f"officer {CLOCK}", "X6")
+            for source in ("proposed", "moved", "noticed")
+        ),
     ),
     finals=("effective", "lost", "refused", "void", "lapsed"),
 )

@@ -98,71 +98,84 @@ def disclose_overdue(by: Actor, project: Project, wait: Wait, now: datetime) -> 
     journal.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
     held_by = rules.held_by(wait.what, wait.holder, project.purchase)
     holder = rules.HOLDERS[held_by]
-    told = {h.person_id for h in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))}
-    told |= _holders(project, wait, now)
+    recipients = {
+        role_holder.person_id
+        for role_holder in people.holders(project.path, now, ABOVE.get(wait.holder, ("officer",)))
+    }
+    recipients |= _holders(project, wait, now)
     inbox.send_notification(
-        told, build_message(OVERDUE, title=project.title, holder=holder), url(project), now, at_once=True
+        recipients,
+        build_message(OVERDUE, title=project.title, holder=holder),
+        url(project),
+        now,
+        at_once=True,
     )
     waiting.ask_for_another(project, wait.what, wait.holder, now, wait.ref_id)
-    what = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
+    task_label = format_message(rules.WAITS[wait.what], {"title": wait.title}, "zh")
     # Neither a repayment nor a staff purchase needs the contractor role.
     if wait.holder == "contractor" and wait.what != "reclaim" and not project.purchase:
         _ask_for_a_term(project, _holders(project, wait, now), now)
     if wait.holder == "supervisor":
         project_hooks.supervisor_overdue.emit(project.id, wait.what, by, now)
-    words = build_message(
-        LATE, code=project.code, title=project.title, what=what, holder=holder, due=wait.due_at
+    message = build_message(
+        LATE, code=project.code, title=project.title, what=task_label, holder=holder, due=wait.due_at
     )
     facts = {"due_at": wait.due_at.isoformat(), "holder": held_by, "what": wait.what}
-    disclose(project, "overdue", words, now, facts)
+    disclose(project, "overdue", message, now, facts)
 
 
-def _ask_for_a_term(project: Project, speakers: set[int], now: datetime) -> None:
+def _ask_for_a_term(project: Project, representative_ids: set[int], now: datetime) -> None:
     """Notify the representatives, officers and administrators if any of the contractor's representatives
-    (`speakers`) no longer holds the contractor role.
+    (`representative_ids`) no longer holds the contractor role.
     """
-    held = people.holders(project.path, now, ("contractor", "officer", "admin"))
-    if without := speakers - {h.person_id for h in held if h.role == "contractor"}:
-        told = without | {h.person_id for h in held if h.role != "contractor"}
+    holders = people.holders(project.path, now, ("contractor", "officer", "admin"))
+    if expired_ids := representative_ids - {
+        role_holder.person_id for role_holder in holders if role_holder.role == "contractor"
+    }:
+        recipients = expired_ids | {
+            role_holder.person_id for role_holder in holders if role_holder.role != "contractor"
+        }
         inbox.send_notification(
-            told, build_message(NO_TERM, title=project.title), url(project), now, at_once=True
+            recipients, build_message(NO_TERM, title=project.title), url(project), now, at_once=True
         )
 
 
-def _gain_holidays(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
+def _gain_holidays(by: Actor, project: Project, task: Wait, now: datetime) -> bool:
     """Extend a contractor's response deadline for holidays added since it was set; return whether it moved."""
-    pack, ending = pack_of(project), wait.what == "hear_firm"
-    later = places.due_after(wait.since, pack.answer_days if ending else reply_days(pack.settle_days))
-    if later <= now:
+    ruleset, is_termination = pack_of(project), task.what == "hear_firm"
+    new_deadline = places.due_after(
+        task.since, ruleset.answer_days if is_termination else reply_days(ruleset.settle_days)
+    )
+    if new_deadline <= now:
         return False
-    wait.due_at = later
-    if ending and (made := queries.termination(project.id)):
-        made.hear_until = later
-    if not ending and (draft := settlement_queries.draft(project.id)):
-        draft.due_at = later
+    task.due_at = new_deadline
+    if is_termination and (termination := queries.termination(project.id)):
+        termination.hear_until = new_deadline
+    if not is_termination and (draft := settlement_queries.draft(project.id)):
+        draft.due_at = new_deadline
     journal.write_audit_entry(
-        by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat()
+        by, "project.limit_anew", project.ref, now, what=task.what, until=new_deadline.isoformat()
     )
-    words = build_message(
-        LONGER_BY_HOLIDAYS, title=project.title, what=build_message(rules.WAITS[wait.what]), at=later
+    message = build_message(
+        LONGER_BY_HOLIDAYS, title=project.title, what=build_message(rules.WAITS[task.what]), at=new_deadline
     )
-    inbox.send_notification(_holders(project, wait, now), words, url(project), now)
-    _wait_for_firm(by, project, later, now)
+    inbox.send_notification(_holders(project, task, now), message, url(project), now)
+    _wait_for_firm(by, project, new_deadline, now)
     return True
 
 
 def _wait_for_firm(by: Actor, project: Project, until: datetime, now: datetime) -> None:
     """Extend the deadlines of tasks that follow a contractor's response, whose own deadline moved to `until`."""
-    pack = pack_of(project)
-    for wait in queries.waits(project.id):
-        if wait.what not in AFTER_HEARING or wait.due_at is None or wait.overdue_at is not None:
+    ruleset = pack_of(project)
+    for task in queries.waits(project.id):
+        if task.what not in AFTER_HEARING or task.due_at is None or task.overdue_at is not None:
             continue
-        since = wait.since if wait.what == "settle" else until
-        later = places.due_after(since, getattr(pack, AFTER_HEARING[wait.what]))
-        if later > wait.due_at:
-            wait.due_at = later
+        since = task.since if task.what == "settle" else until
+        new_deadline = places.due_after(since, getattr(ruleset, AFTER_HEARING[task.what]))
+        if new_deadline > task.due_at:
+            task.due_at = new_deadline
             journal.write_audit_entry(
-                by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat()
+                by, "project.limit_anew", project.ref, now, what=task.what, until=new_deadline.isoformat()
             )
 
 
@@ -170,80 +183,84 @@ def move_limits(by: Actor, project: Project, now: datetime) -> None:
     """Recompute the deadlines of a project's open tasks, except overdue ones, after a block such as an objection,
     freeze or payment hold begins or ends.
     """
-    for wait in queries.waits(project.id):
-        if wait.overdue_at is None:
-            _move_limit(by, project, wait, now)
+    for task in queries.waits(project.id):
+        if task.overdue_at is None:
+            _move_limit(by, project, task, now)
 
 
-def _move_limit(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
+def _move_limit(by: Actor, project: Project, task: Wait, now: datetime) -> bool:
     """Clear a project task's deadline while an objection, freeze or hold blocks it, or restart the deadline
     afterwards; return whether it was updated.
 
     A council task instead follows its motion to the sub-district.
     """
-    if wait.what in MOTIONS:
-        return _follow_motion(by, project, wait, now)
-    if wait.what not in HELD:
+    if task.what in MOTIONS:
+        return _follow_motion(by, project, task, now)
+    if task.what not in HELD:
         return False
-    ends = _holds_ended(project, wait)
-    if ends is None or _is_stopped(project, wait):
-        wait.due_at = None
+    unblocked_times = _holds_ended(project, task)
+    if unblocked_times is None or _is_stopped(project, task):
+        task.due_at = None
         return True
-    if wait.what == "terminate_officer":
-        ends += claims.times_to_ask(project, now)
-    if wait.due_at is None:
-        ends.append(now)
-    if not ends:
+    if task.what == "terminate_officer":
+        unblocked_times += claims.times_to_ask(project, now)
+    if task.due_at is None:
+        unblocked_times.append(now)
+    if not unblocked_times:
         return False
-    later = places.due_after(max(ends), getattr(pack_of(project), HELD[wait.what]))
-    later = max(later, _day_told(project, wait) or later)
-    if wait.due_at is not None and later <= wait.due_at:
+    new_deadline = places.due_after(max(unblocked_times), getattr(pack_of(project), HELD[task.what]))
+    new_deadline = max(new_deadline, _day_told(project, task) or new_deadline)
+    if task.due_at is not None and new_deadline <= task.due_at:
         return False
-    wait.due_at = later
+    task.due_at = new_deadline
     journal.write_audit_entry(
-        by, "project.limit_anew", project.ref, now, what=wait.what, until=later.isoformat()
+        by, "project.limit_anew", project.ref, now, what=task.what, until=new_deadline.isoformat()
     )
     return True
 
 
-def _day_told(project: Project, wait: Wait) -> datetime | None:
+def _day_told(project: Project, task: Wait) -> datetime | None:
     """Return the payment or repayment deadline originally announced for a task, or None; it is never shortened."""
-    if wait.what == "release_payment":
-        return db.session.get_one(PaymentRequest, wait.ref_id).due_at
-    if wait.what == "reclaim" and wait.ref_id:  # A replaced contractor's advance.
-        return db.session.get_one(AdvanceOwed, wait.ref_id).due_at
-    ending = queries.termination(project.id) if wait.what == "reclaim" else None
-    return ending.reclaim_due_at if ending else None
+    if task.what == "release_payment":
+        return db.session.get_one(PaymentRequest, task.ref_id).due_at
+    if task.what == "reclaim" and task.ref_id:  # A replaced contractor's advance.
+        return db.session.get_one(AdvanceOwed, task.ref_id).due_at
+    termination = queries.termination(project.id) if task.what == "reclaim" else None
+    return termination.reclaim_due_at if termination else None
 
 
-def _follow_motion(by: Actor, project: Project, wait: Wait, now: datetime) -> bool:
+def _follow_motion(by: Actor, project: Project, task: Wait, now: datetime) -> bool:
     """Reassign a council task to the officer if its motion passed to the sub-district; return whether the deadline
     moved.
     """
-    passed_on = select_with_office(MOTIONS[wait.what], project.id).where(Motion.state_since >= wait.since)
-    until = db.session.scalar(passed_on) if wait.holder == "council" else None
+    escalation_query = select_with_office(MOTIONS[task.what], project.id).where(
+        Motion.state_since >= task.since
+    )
+    until = db.session.scalar(escalation_query) if task.holder == "council" else None
     if until is None:
         return False
-    moved, wait.holder, wait.due_at = until != wait.due_at, "officer", until
+    moved, task.holder, task.due_at = until != task.due_at, "officer", until
     journal.write_audit_entry(
-        by, "project.limit_anew", project.ref, now, what=wait.what, until=until.isoformat()
+        by, "project.limit_anew", project.ref, now, what=task.what, until=until.isoformat()
     )
     return moved
 
 
-def _holds_ended(project: Project, wait: Wait) -> list[datetime] | None:
+def _holds_ended(project: Project, task: Wait) -> list[datetime] | None:
     """Return when each objection or account dispute stopped blocking a task, or None while one still does."""
-    objections = clock_queries.objections_to(project.id, BEHIND[wait.what]) if wait.what in BEHIND else []
-    draft = settlement_queries.draft(project.id) if wait.what == "settle" else None
-    if any(one.state in OPEN for one in objections) or (draft and draft.state in ("disputed", "insisted")):
+    objections = clock_queries.objections_to(project.id, BEHIND[task.what]) if task.what in BEHIND else []
+    draft = settlement_queries.draft(project.id) if task.what == "settle" else None
+    if any(objection.state in OPEN for objection in objections) or (
+        draft and draft.state in ("disputed", "insisted")
+    ):
         return None
-    ends = [one.state_since for one in objections]
+    ends = [objection.state_since for objection in objections]
     if draft is not None and draft.answered_by is not None:
         ends.append(draft.due_at if draft.state == "answered" else draft.state_since)
     return ends
 
 
-def _is_stopped(project: Project, wait: Wait) -> bool:
+def _is_stopped(project: Project, task: Wait) -> bool:
     """Return whether a task is blocked by a freeze, payment hold, open payment or proposed termination.
 
     A pending reversal of an advance also blocks recording its repayment.
@@ -251,67 +268,82 @@ def _is_stopped(project: Project, wait: Wait) -> bool:
     assert project.cycle_id is not None
     if freeze_queries.over(project.id, project.cycle_id):
         return True
-    if wait.what == "release_payment":
+    if task.what == "release_payment":
         return bool(parties.holds(project))
-    if wait.what == "reclaim":
-        owing = db.session.get(Contract, wait.ref_id) if wait.ref_id else queries.newest_contract(project.id)
-        return owing is not None and payment_queries.advance_reversing(owing.id)
+    if task.what == "reclaim":
+        contract = (
+            db.session.get(Contract, task.ref_id) if task.ref_id else queries.newest_contract(project.id)
+        )
+        return contract is not None and payment_queries.advance_reversing(contract.id)
     # The officer cannot finish any open payment, whether or not it is on hold.
-    if wait.what == "terminate_officer":
+    if task.what == "terminate_officer":
         return bool(queries.open_payments(project.id))
-    if wait.what == "settle":  # Finance can itself finish a verified payment that is not on hold.
-        unchecked = any(one.what == "verify_payment" for one in queries.waits(project.id))
+    if task.what == "settle":  # Finance can itself finish a verified payment that is not on hold.
+        unchecked = any(open_task.what == "verify_payment" for open_task in queries.waits(project.id))
         return unchecked or bool(parties.holds(project) and queries.open_payments(project.id))
-    ending = queries.termination(project.id) if wait.what == "contract" else None
-    return ending is not None and ending.closed_at is None
+    termination = queries.termination(project.id) if task.what == "contract" else None
+    return termination is not None and termination.closed_at is None
 
 
-def _leave_open(by: Actor, project: Project, wait: Wait, now: datetime) -> None:
+def _leave_open(by: Actor, project: Project, task: Wait, now: datetime) -> None:
     """Handle a contractor's missed deadline for requesting payment: remind it, publish that and leave the money
     claimable.
 
     If nothing is left to request, just close the task.
     """
-    due = wait.due_at
+    due = task.due_at
     assert due is not None
-    again = db.session.get_one(PaymentRequest, wait.ref_id) if wait.what == "request_again" else None
-    contract = db.session.get_one(Contract, again.contract_id if again else wait.ref_id)
-    left = _left_to_ask(project, contract, again, now)
-    if not left:
-        waiting.complete_task(project, wait.what, now, wait.ref_id)
+    reversed_payment = (
+        db.session.get_one(PaymentRequest, task.ref_id) if task.what == "request_again" else None
+    )
+    contract = db.session.get_one(Contract, reversed_payment.contract_id if reversed_payment else task.ref_id)
+    unclaimed = _left_to_ask(project, contract, reversed_payment, now)
+    if not unclaimed:
+        waiting.complete_task(project, task.what, now, task.ref_id)
         return
-    wait.overdue_at, wait.due_at = now, None
+    task.overdue_at, task.due_at = now, None
     db.session.flush()
-    journal.write_audit_entry(by, "project.overdue", project.ref, now, what=wait.what, holder=wait.holder)
-    firm = db.session.get_one(Contractor, contract.contractor_id)
-    words = build_message(STILL_YOURS, title=project.title, amount=left)
-    inbox.send_notification([firm.person_id], words, f"{url(project)}/payments/new", now)
-    words = build_message(
-        LEFT_OPEN, code=project.code, title=project.title, firm=firm.name, amount=left, due=due
+    journal.write_audit_entry(by, "project.overdue", project.ref, now, what=task.what, holder=task.holder)
+    contractor = db.session.get_one(Contractor, contract.contractor_id)
+    message = build_message(STILL_YOURS, title=project.title, amount=unclaimed)
+    inbox.send_notification([contractor.person_id], message, f"{url(project)}/payments/new", now)
+    message = build_message(
+        LEFT_OPEN, code=project.code, title=project.title, firm=contractor.name, amount=unclaimed, due=due
     )
     disclose(
-        project, "overdue", words, now, {"due_at": due.isoformat(), "holder": wait.holder, "what": wait.what}
+        project,
+        "overdue",
+        message,
+        now,
+        {"due_at": due.isoformat(), "holder": task.holder, "what": task.what},
     )
 
 
-def _left_to_ask(project: Project, contract: Contract, again: PaymentRequest | None, now: datetime) -> Money:
-    """Return what a contractor can still request: the reversed payment `again`, or else its unrequested claim."""
-    if again and (again.kind in KEPT or not payment_conditions.is_alone(project, contract)):
-        return again.amount
-    left = payment_conditions.unasked(project, contract, now)
-    return min(again.amount, left) if again else left
+def _left_to_ask(
+    project: Project, contract: Contract, reversed_payment: PaymentRequest | None, now: datetime
+) -> Money:
+    """Return what a contractor can still request: the reversed payment `reversed_payment`, or else its unrequested claim."""
+    if reversed_payment and (
+        reversed_payment.kind in KEPT or not payment_conditions.is_alone(project, contract)
+    ):
+        return reversed_payment.amount
+    unclaimed = payment_conditions.unasked(project, contract, now)
+    return min(reversed_payment.amount, unclaimed) if reversed_payment else unclaimed
 
 
-def _holders(project: Project, wait: Wait, now: datetime) -> set[int]:
+def _holders(project: Project, task: Wait, now: datetime) -> set[int]:
     """Return the ids of the people responsible for a project task."""
-    holder = wait.holder
-    if wait.what == "reclaim" and wait.ref_id:  # A replaced contractor's advance.
-        return {award_queries.firm_person(db.session.get_one(Contract, wait.ref_id).contractor_id)}
-    if wait.what == "mend":
-        return {award_queries.firm_person(db.session.get_one(Mending, wait.ref_id).contractor_id)}
+    holder = task.holder
+    if task.what == "reclaim" and task.ref_id:  # A replaced contractor's advance.
+        return {award_queries.firm_person(db.session.get_one(Contract, task.ref_id).contractor_id)}
+    if task.what == "mend":
+        return {award_queries.firm_person(db.session.get_one(Mending, task.ref_id).contractor_id)}
     if holder == "supervisor":
         return parties.supervisors(project)
     if holder == "contractor":
         contract = queries.contract(project.id)
         return {award_queries.firm_person(contract.contractor_id)} if contract else set()
-    return {h.person_id for h in people.holders(project.path, now, OFFICES.get(holder, (holder,)))}
+    return {
+        role_holder.person_id
+        for role_holder in people.holders(project.path, now, OFFICES.get(holder, (holder,)))
+    }

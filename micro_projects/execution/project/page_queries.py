@@ -176,21 +176,21 @@ def load_project_page(code: str, reader_id: int = 0, *, brief: bool = False) -> 
     `reader_id` is the viewer to check for a conflict of interest. `brief` defers the invitation and award texts,
     which need lookups in the log.
     """
-    asked = _whole(code, reader_id, for_reader=bool(reader_id), brief=brief)
-    row: Any = require_found(db.session.execute(*asked).first(), NO_PROJECT)
+    statement = _whole(code, reader_id, for_reader=bool(reader_id), brief=brief)
+    row: Any = require_found(db.session.execute(*statement).first(), NO_PROJECT)
     balances = {kind: _money(value) for kind, value in zip(KINDS, row[14:], strict=False)}
-    singles: dict[str, Any] = dict(zip([f.name for f in fields(ProjectPage)], row[:14], strict=False))
+    records: dict[str, Any] = dict(zip([field.name for field in fields(ProjectPage)], row[:14], strict=False))
     sums: dict[str, Any] = {
-        n: _money(getattr(row, n)) for n in ("contributed", "owed", "supplements", "saved_elsewhere")
+        name: _money(getattr(row, name)) for name in ("contributed", "owed", "supplements", "saved_elsewhere")
     }
-    singles |= {"result": row.result, "stands_aside": bool(row.stands_aside)}
-    return ProjectPage(**singles, **sums, balances=balances, frozen=bool(row.frozen))
+    records |= {"result": row.result, "stands_aside": bool(row.stands_aside)}
+    return ProjectPage(**records, **sums, balances=balances, frozen=bool(row.frozen))
 
 
 @built_once
 def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Select[*tuple[Any, ...]]:
     """Build the single query that loads a project with its latest records and balances for its page."""
-    before, after, result = aliased(File), aliased(File), aliased(Evaluation, name="result")
+    before_photo, after_photo, result = aliased(File), aliased(File), aliased(Evaluation, name="result")
     return (
         select(
             Project,
@@ -199,8 +199,8 @@ def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Selec
             Contract,
             Contractor,
             Acceptance,
-            before,
-            after,
+            before_photo,
+            after_photo,
             Settlement,
             Evaluation,
             Termination,
@@ -227,8 +227,8 @@ def _whole(code: str, reader_id: int, *, for_reader: bool, brief: bool) -> Selec
         .outerjoin(Award, (Award.project_id == Project.id) & Award.cancelled_at.is_(None))
         .outerjoin(Contractor, Contractor.id == func.coalesce(Award.contractor_id, Contract.contractor_id))
         .outerjoin(Acceptance, Acceptance.id == _newest(Acceptance))
-        .outerjoin(before, before.id == Acceptance.before_file_id)
-        .outerjoin(after, after.id == Acceptance.after_file_id)
+        .outerjoin(before_photo, before_photo.id == Acceptance.before_file_id)
+        .outerjoin(after_photo, after_photo.id == Acceptance.after_file_id)
         .outerjoin(Settlement, Settlement.project_id == Project.id)
         .outerjoin(Evaluation, Evaluation.id == _newest(Evaluation))
         .outerjoin(result, result.id == _newest(Evaluation, having="closed_at"))
@@ -298,13 +298,13 @@ class PaymentLine(NamedTuple):
 
 def _payments(project_id: int) -> Any:
     """Build the query for a project's payment requests, with milestone titles and who verified and released each."""
-    verified, released = get_alias(Person, "verified"), get_alias(Person, "released")
+    verifier, releaser = get_alias(Person, "verified"), get_alias(Person, "released")
     return (
-        select(PaymentRequest, Milestone.title, verified.public_name, released.public_name)
+        select(PaymentRequest, Milestone.title, verifier.public_name, releaser.public_name)
         .select_from(PaymentRequest)
         .outerjoin(Milestone, Milestone.id == PaymentRequest.milestone_id)
-        .outerjoin(verified, verified.id == PaymentRequest.verified_by)
-        .outerjoin(released, released.id == PaymentRequest.released_by)
+        .outerjoin(verifier, verifier.id == PaymentRequest.verified_by)
+        .outerjoin(releaser, releaser.id == PaymentRequest.released_by)
         .where(PaymentRequest.project_id == project_id)
         .order_by(PaymentRequest.number)
     )
@@ -366,13 +366,13 @@ class ListLine(NamedTuple):
 
 def listed(cycle_id: int, now: datetime, after: int, limit: int) -> Sequence[ListLine]:
     """Return a page of a cycle's projects with ids above `after`, with progress and overdue task counts."""
-    done = (
+    progress = (
         select(func.coalesce(func.sum(Milestone.weight), 0))
         .where(Milestone.contract_id == Contract.id, Milestone.state == "verified")
         .correlate(Contract)
         .scalar_subquery()
     )
-    late = (
+    overdue_count = (
         select(func.count())
         .where(Wait.project_id == Project.id, Wait.met_at.is_(None), Wait.due_at <= now)
         .correlate(Project)
@@ -387,8 +387,8 @@ def listed(cycle_id: int, now: datetime, after: int, limit: int) -> Sequence[Lis
             Project.approved,
             Contractor.name,
             Contract.ends_on,
-            done,
-            late,
+            progress,
+            overdue_count,
         )
         .select_from(Project)
         .join(SubjectRow, SubjectRow.id == Project.id)

@@ -59,8 +59,8 @@ def acts_for(by: Actor | None, project: Project, firm: Contractor | None) -> boo
 def find_paper_provider(by: Actor, project: Project) -> Contractor | None:
     """Return the project's latest contractor if `by` may enter its paper documents, otherwise None."""
     contract = queries.newest_contract(project.id) if by.holds(CLERKS, project.path) else None
-    firm = db.session.get(Contractor, contract.contractor_id) if contract else None
-    return firm if firm and is_clerk(by, project, firm) else None
+    contractor = db.session.get(Contractor, contract.contractor_id) if contract else None
+    return contractor if contractor and is_clerk(by, project, contractor) else None
 
 
 def firm_of(by: Actor, project: Project | None = None) -> Contractor:
@@ -68,8 +68,8 @@ def firm_of(by: Actor, project: Project | None = None) -> Contractor:
 
     In a `project`, staff stand for a provider that works on paper, or for themselves in a small purchase.
     """
-    if project is not None and (firm := find_paper_provider(by, project)):
-        return firm
+    if project is not None and (contractor := find_paper_provider(by, project)):
+        return contractor
     if project is not None and "contractor" not in by.roles_in(project.path):
         return require_found(award_queries.contractor_of(by.id) if project.purchase else None, NOT_ALLOWED)
     return require_found(award_queries.contractor_of(by.id), refusals.NO_CONTRACTOR)
@@ -77,17 +77,17 @@ def firm_of(by: Actor, project: Project | None = None) -> Contractor:
 
 def require_contractor(by: Actor, project: Project) -> Contract:
     """Return the project's current contract; raise `Refused` unless `by` represents its contractor."""
-    firm = firm_of(by, project)
+    contractor = firm_of(by, project)
     contract = queries.contract(project.id)
-    require(contract is not None and contract.contractor_id == firm.id, refusals.NOT_YOUR_CONTRACT)
+    require(contract is not None and contract.contractor_id == contractor.id, refusals.NOT_YOUR_CONTRACT)
     assert contract is not None
     return contract
 
 
 def require_going_on(project: Project) -> None:
     """Raise `Refused` while a proposal to terminate the project or its contract is open."""
-    ending = queries.termination(project.id)
-    require(ending is None or ending.closed_at is not None, refusals.TERMINATION_OPEN)
+    termination = queries.termination(project.id)
+    require(termination is None or termination.closed_at is not None, refusals.TERMINATION_OPEN)
 
 
 def is_being_replaced(ending: Termination | None) -> bool:
@@ -113,12 +113,18 @@ def contract_in_force(project: Project) -> Contract:
 
 def holds(project: Project) -> list[str]:
     """Return the reasons for supervisors' open holds on the project's payments."""
-    return [str(reason) for told in project_hooks.collect_payment_holds.emit(project.id) for reason in told]
+    return [
+        str(reason) for reasons in project_hooks.collect_payment_holds.emit(project.id) for reason in reasons
+    ]
 
 
 def open_findings(project: Project) -> list[int]:
     """Return the ids of the project's unresolved findings and defects."""
-    return [int(f) for told in project_hooks.collect_open_findings.emit(project.id) for f in told]
+    return [
+        int(finding_id)
+        for finding_ids in project_hooks.collect_open_findings.emit(project.id)
+        for finding_id in finding_ids
+    ]
 
 
 def hands(project: Project, who: Mapping[str, int | None]) -> dict[str, str]:
@@ -128,4 +134,4 @@ def hands(project: Project, who: Mapping[str, int | None]) -> dict[str, str]:
     They are keyed hashes: anyone can see that the people differ, but not who they are.
     """
     vault = people.vault()
-    return {did: vault.index("hand", f"{project.code}:{person}").hex()[:16] for did, person in who.items()}
+    return {step: vault.index("hand", f"{project.code}:{person}").hex()[:16] for step, person in who.items()}

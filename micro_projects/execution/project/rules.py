@@ -38,7 +38,7 @@ def reason_needed(method: str, have: int, need: int, is_lowest: bool) -> bool:
 
 def weights_whole(weights: Sequence[int]) -> bool:
     """Return whether the milestone weights are all positive and total 100 (X4)."""
-    return bool(weights) and all(w > 0 for w in weights) and sum(weights) == 100
+    return bool(weights) and all(weight > 0 for weight in weights) and sum(weights) == 100
 
 
 def progress(milestones: Sequence[tuple[int, str]]) -> int:
@@ -54,8 +54,8 @@ def passes_council(amounts: Sequence[Money], delta: Money, contract: Money, shar
     It does if the scope changes, or if the absolute values of the earlier `amounts` and `delta` total more than
     `share` basis points of the contract.
     """
-    varied = sum(abs(a.fen) for a in amounts) + abs(delta.fen)
-    return scope or varied * 10_000 > contract.fen * share
+    total_change = sum(abs(amount.fen) for amount in amounts) + abs(delta.fen)
+    return scope or total_change * 10_000 > contract.fen * share
 
 
 def withheld(amount: Money, retention: int) -> Money:

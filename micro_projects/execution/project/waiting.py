@@ -65,9 +65,9 @@ def get_report_deadline(project: Project, day: date, what: str) -> datetime:
     """
     if project.paperwork != "service" or project.cycle_id is None:
         return end_of(day)
-    pack = cycles.by_id(project.cycle_id).pack
-    checking = 0 if what == "deliver" else pack.inspect_days + pack.verify_days
-    return places.due_after(midnight(day, ZONE), pack.answer_days + checking)
+    ruleset = cycles.by_id(project.cycle_id).pack
+    check_days = 0 if what == "deliver" else ruleset.inspect_days + ruleset.verify_days
+    return places.due_after(midnight(day, ZONE), ruleset.answer_days + check_days)
 
 
 def open_task(
@@ -111,37 +111,39 @@ def ask_for_another(project: Project, what: str, holder: str, now: datetime, ref
     The role's holders and the officers are notified too, since the task is on no one's task list.
     """
     if what == "reclaim":  # The contractor repays, but the task stays open until finance records it.
-        owing = db.session.get(Contract, ref_id) if ref_id else queries.newest_contract(project.id)
-        if owing and whole_finance_tied(project.path, owing.contractor_id, now):
+        contract = db.session.get(Contract, ref_id) if ref_id else queries.newest_contract(project.id)
+        if contract and whole_finance_tied(project.path, contract.contractor_id, now):
             _tell_all_apart(project, "finance", now)
     if what not in OF_OFFICES:
         return
     roles = (holder, "officer") if what == "confirm_reversal" else (holder,)
-    office = {one.person_id for one in people.holders(project.path, now, roles)}
-    free = office - apart_from(project, what, ref_id, now)
-    if office and all(what in OF_PAYMENTS and administers(one, now) for one in free):
+    holder_ids = {role_holder.person_id for role_holder in people.holders(project.path, now, roles)}
+    eligible_ids = holder_ids - apart_from(project, what, ref_id, now)
+    if holder_ids and all(what in OF_PAYMENTS and administers(person_id, now) for person_id in eligible_ids):
         _tell_all_apart(project, holder, now)
 
 
 def _tell_all_apart(project: Project, holder: str, now: datetime) -> None:
     """Notify the role's holders, officers and administrators that everyone in the role is recused from a task."""
-    held = people.holders(project.path, now, (holder, "officer", "admin"))
-    words = build_message(ALL_APART, title=project.title, holder=build_message(rules.HOLDERS[holder]))
-    inbox.send_notification({one.person_id for one in held}, words, url(project), now, at_once=True)
+    recipients = people.holders(project.path, now, (holder, "officer", "admin"))
+    message = build_message(ALL_APART, title=project.title, holder=build_message(rules.HOLDERS[holder]))
+    inbox.send_notification(
+        {recipient.person_id for recipient in recipients}, message, url(project), now, at_once=True
+    )
 
 
 def apart_from(project: Project, what: str, ref_id: int, now: datetime) -> set[int | None]:
     """Return the ids of people recused from a task by an earlier step or a conflict of interest."""
-    apart = hands_before(project, what, ref_id) | asked_queries.list_recused_people(project.id)
+    recused = hands_before(project, what, ref_id) | asked_queries.list_recused_people(project.id)
     if what in OF_PAYMENTS:
-        apart |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
-    return apart
+        recused |= barred_from(project, db.session.get_one(PaymentRequest, ref_id), now)
+    return recused
 
 
 def administers(person_id: int, now: datetime) -> bool:
     """Return whether a person is an administrator in any area; administrators may not handle payments."""
-    who = people.actor(person_id, now)
-    return who is not None and "admin" in who.roles
+    actor = people.actor(person_id, now)
+    return actor is not None and "admin" in actor.roles
 
 
 def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
@@ -149,9 +151,9 @@ def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
     if what in PAYING:
         request = db.session.get_one(PaymentRequest, ref_id)
         return {request.requested_by, request.verified_by}
-    if what == "confirm_reversal" and (made := reversal(ref_id)):
+    if what == "confirm_reversal" and (pending_reversal := reversal(ref_id)):
         request = db.session.get_one(PaymentRequest, ref_id)
-        return {made.proposed_by, request.released_by, request.requested_by}
+        return {pending_reversal.proposed_by, request.released_by, request.requested_by}
     if what == "verify":
         milestone = db.session.get_one(Milestone, ref_id)
         return {milestone.delivered_by, milestone.inspected_by}
@@ -159,8 +161,8 @@ def hands_before(project: Project, what: str, ref_id: int) -> set[int | None]:
         return {acceptance.requested_by, acceptance.cosigned_by}
     if what == "vary_officer" and (variation := queries.open_variation(project.id)):
         return {variation.proposed_by}
-    if what == "replace_finance" and (ending := queries.termination(project.id)):
-        return {ending.proposed_by}
+    if what == "replace_finance" and (termination := queries.termination(project.id)):
+        return {termination.proposed_by}
     return set()
 
 
@@ -175,7 +177,7 @@ def is_open(project: Project, what: str, ref_id: int = 0) -> bool:
 def until(projects: Collection[Project], what: str) -> dict[int, datetime | None]:
     """Return the deadline of the open task `what` in each given project, keyed by project id."""
     query = select(Wait.project_id, Wait.due_at).where(
-        Wait.project_id.in_([one.id for one in projects]), Wait.what == what, Wait.met_at.is_(None)
+        Wait.project_id.in_([project.id for project in projects]), Wait.what == what, Wait.met_at.is_(None)
     )
     return {row[0]: row[1] for row in db.session.execute(query)} if projects else {}
 
@@ -191,28 +193,38 @@ def complete_task(project: Project, what: str, now: datetime, ref_id: int = 0) -
 @built_once
 def _update_met(project: int, step: str, ref: int, now: datetime) -> ReturningUpdate[int]:
     """Build the statement that completes a project's matching open tasks and returns their ids."""
-    wait = cast(Table, Wait.__table__)
-    its = (wait.c.project_id == project, wait.c.what == step, wait.c.ref_id == ref, wait.c.met_at.is_(None))
-    return update(wait).where(*its).values(met_at=now).returning(wait.c.id)
+    table = cast(Table, Wait.__table__)
+    conditions = (
+        table.c.project_id == project,
+        table.c.what == step,
+        table.c.ref_id == ref,
+        table.c.met_at.is_(None),
+    )
+    return update(table).where(*conditions).values(met_at=now).returning(table.c.id)
 
 
 def take_up(project: Project, what: str, met_at: datetime | None, ref_id: int = 0) -> None:
     """Reopen the task that was completed at `met_at`, with its original deadline."""
-    its = (Wait.project_id == project.id, Wait.what == what, Wait.ref_id == ref_id, Wait.met_at == met_at)
-    db.session.execute(update(Wait).where(*its).values(met_at=None))
+    conditions = (
+        Wait.project_id == project.id,
+        Wait.what == what,
+        Wait.ref_id == ref_id,
+        Wait.met_at == met_at,
+    )
+    db.session.execute(update(Wait).where(*conditions).values(met_at=None))
 
 
 def meet_all(project: Project, now: datetime) -> None:
     """Close all of a project's open tasks except contractor claims, repayments, repairs and replies to residents."""
-    stays = (*OF_FIRMS, "mend", "answer_impression")
-    open_ = (Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.not_in(stays))
-    db.session.execute(update(Wait).where(*open_).values(met_at=now))
+    exempt_tasks = (*OF_FIRMS, "mend", "answer_impression")
+    conditions = (Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.not_in(exempt_tasks))
+    db.session.execute(update(Wait).where(*conditions).values(met_at=now))
 
 
 def hand_to(project: Project, what: str, holder: str) -> None:
     """Reassign the project's open task `what` to another role, with the same deadline."""
-    open_ = (Wait.project_id == project.id, Wait.what == what, Wait.met_at.is_(None))
-    db.session.execute(update(Wait).where(*open_).values(holder=holder))
+    conditions = (Wait.project_id == project.id, Wait.what == what, Wait.met_at.is_(None))
+    db.session.execute(update(Wait).where(*conditions).values(holder=holder))
 
 
 def pause(project: Project) -> None:
@@ -232,23 +244,26 @@ def postpone(project: Project, days: int, now: datetime, milestone_id: int | Non
     contract = queries.contract(project.id)
     if contract is None:
         return
-    later = timedelta(days=days)
+    shift = timedelta(days=days)
     moved = [
-        m
-        for m in queries.milestones(contract.id)
-        if m.state not in ("verified", "dropped") and milestone_id in (None, m.id)
+        milestone_row
+        for milestone_row in queries.milestones(contract.id)
+        if milestone_row.state not in ("verified", "dropped") and milestone_id in (None, milestone_row.id)
     ]
     if days:
         contract.planned_on = contract.planned_on or contract.ends_on
-        contract.ends_on = max(contract.ends_on + later, contract.starts_on + timedelta(days=1))
+        contract.ends_on = max(contract.ends_on + shift, contract.starts_on + timedelta(days=1))
         for milestone in moved:
             milestone.planned_on = milestone.planned_on or milestone.due_on
-            milestone.due_on += later
-    dues = {m.id: get_report_deadline(project, m.due_on, "deliver") for m in moved}
-    dues[0] = get_report_deadline(project, contract.ends_on, "request_acceptance")
-    open_ = select(Wait).where(Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.in_(WORK))
-    for wait in db.session.scalars(open_):
-        if wait.ref_id in dues and project.state != "suspended":
-            wait.due_at = max(dues[wait.ref_id], now)
-            wait.overdue_at = None
+            milestone.due_on += shift
+    deadlines = {
+        milestone_row.id: get_report_deadline(project, milestone_row.due_on, "deliver")
+        for milestone_row in moved
+    }
+    deadlines[0] = get_report_deadline(project, contract.ends_on, "request_acceptance")
+    query = select(Wait).where(Wait.project_id == project.id, Wait.met_at.is_(None), Wait.what.in_(WORK))
+    for task in db.session.scalars(query):
+        if task.ref_id in deadlines and project.state != "suspended":
+            task.due_at = max(deadlines[task.ref_id], now)
+            task.overdue_at = None
     db.session.flush()

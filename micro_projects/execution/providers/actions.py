@@ -49,7 +49,9 @@ def invite_provider(
 
     A `social` organisation that is only on file with the sub-district has no credit code and gets a local one.
     """
-    offices = sorted((one for one in by.holdings if one.role == "officer"), key=lambda one: one.path)
+    offices = sorted(
+        (holding for holding in by.holdings if holding.role == "officer"), key=lambda holding: holding.path
+    )
     office = require_found(next(iter(offices), None), NOT_ALLOWED)
     permit(by, "project.invite_provider", office.place_id, office.path)
     if social and not details.credit_code:
@@ -65,15 +67,15 @@ def invite_provider(
     accounts.add_role_holding(
         by, office.place_id, person.id, "contractor", now.astimezone(ZONE).date(), None, now
     )
-    firm = Contractor(
+    contractor = Contractor(
         person_id=person.id, registered_at=now, on_paper=on_paper, kind="social" if social else "company"
     )
-    firms.store_details(firm, details, now)
-    require_untied(by.id, firm.id, now)
+    firms.store_details(contractor, details, now)
+    require_untied(by.id, contractor.id, now)
     journal.write_audit_entry(
-        by, "project.invite_provider", None, now, contractor=firm.id, place=office.place_id
+        by, "project.invite_provider", None, now, contractor=contractor.id, place=office.place_id
     )
-    return firm
+    return contractor
 
 
 def issue_activation_code(by: Actor, firm: Contractor, now: datetime) -> str:

@@ -38,7 +38,7 @@ def has_paper(project_id: int, kind: str, by_id: int) -> bool:
 
 def list_paper_bidders(project: Project, now: datetime) -> Sequence[Contractor]:
     """Return the providers of the project's area whose quotations staff may enter, by name."""
-    representatives = [one.person_id for one in people.holders(project.path, now, ("contractor",))]
+    representatives = [holder.person_id for holder in people.holders(project.path, now, ("contractor",))]
     query = select(Contractor).where(Contractor.on_paper, Contractor.person_id.in_(representatives))
     return db.session.scalars(query.order_by(Contractor.name)).all()
 

@@ -40,17 +40,17 @@ def invite_provider() -> Any:
     """Show and handle the officer's form for inviting a provider."""
     form, by = forms.InviteProvider(), get_actor()
 
-    def save(at: datetime) -> tuple[str, str]:
+    def register_provider(at: datetime) -> tuple[str, str]:
         """Register the provider; return its credit code and, unless it works on paper, an activation code."""
         contact, on_paper = form.contact.data or form.owner.data, form.channel.data == "paper"
-        firm = actions.invite_provider(
+        contractor = actions.invite_provider(
             by, form.said(), contact, at, social=form.social.data, on_paper=on_paper
         )
-        return firm.credit_code, "" if on_paper else actions.issue_activation_code(by, firm, at)
+        return contractor.credit_code, "" if on_paper else actions.issue_activation_code(by, contractor, at)
 
     return handle_form(
         form,
-        save,
+        register_provider,
         lambda refused: render_template(
             "execution/providers/invite.html", form=form, extra=format_refusal_lines(refused)
         ),
@@ -91,22 +91,22 @@ def enter_quotation(code: str) -> Any:
     """Show and handle the form for a quotation received on paper."""
     project, form = projects.project(code), forms.PaperQuote()
     form.provider.choices = [
-        SelectChoice(one.credit_code, one.name) for one in queries.list_paper_bidders(project, now())
+        SelectChoice(bidder.credit_code, bidder.name) for bidder in queries.list_paper_bidders(project, now())
     ]
 
-    def save(at: datetime) -> None:
+    def save_quotation(at: datetime) -> None:
         """Store the scan and the quotation."""
         scan = attach_project_file(project, form.paper.prepared, rules.PAPERS["quote"], at, public=False)
-        firm, amount = award_queries.contractor(form.provider.data), form.amount.data or ZERO
+        contractor, amount = award_queries.contractor(form.provider.data), form.amount.data or ZERO
         actions.enter_quotation(
-            get_actor(), project, firm, amount, form.days.data, form.text.data or "", scan, at
+            get_actor(), project, contractor, amount, form.days.data, form.text.data or "", scan, at
         )
 
     return handle_project_form(
         project,
         "project.enter_paper",
         form,
-        save,
+        save_quotation,
         title=_("代录纸质报价"),
         states=("procuring",),
         template="execution/providers/quote.html",
@@ -122,7 +122,7 @@ def enter_payee_account(code: str) -> Any:
     project = projects.project(code)
     form = Account(holder=parties.firm_of(get_actor(), project).name)
 
-    def save(at: datetime) -> None:
+    def save_account(at: datetime) -> None:
         """Store the account for finance to verify."""
         details = Details(form.number.data, form.bank.data, form.bank_code.data or "")
         bank_accounts.enter_project_account(get_actor(), project, form.holder.data, details, at)
@@ -131,7 +131,7 @@ def enter_payee_account(code: str) -> Any:
         project,
         "project.enter_account",
         form,
-        save,
+        save_account,
         title=_("登记收款账户"),
         lede=_("登记一次，以后的项目都用它。财务打电话核实后，款项才能付出。"),
         label=_("保存，等电话核实"),

@@ -117,7 +117,7 @@ def record_purchase(by: Actor, project: Project, purchase: Purchase, now: dateti
 
 def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetime) -> Milestone:
     """Reserve the project's money for reimbursing `by`, start the project and return its only milestone."""
-    pack, today = pack_of(project), now.astimezone(ZONE).date()
+    ruleset, today = pack_of(project), now.astimezone(ZONE).date()
     contract = Contract(
         project_id=project.id,
         contractor_id=_get_payee(by, now).id,
@@ -133,8 +133,8 @@ def _open_contract(by: Actor, project: Project, purchase: Purchase, now: datetim
         by_id=by.id,
         at=now,
     )
-    checked_by = places.due_after(now, pack.inspect_days + pack.accept_days).astimezone(ZONE).date()
-    part = Part(RECEIPTS, MILESTONE_EVIDENCE, 100, contract.amount, checked_by)
+    check_deadline = places.due_after(now, ruleset.inspect_days + ruleset.accept_days).astimezone(ZONE).date()
+    part = Part(RECEIPTS, MILESTONE_EVIDENCE, 100, contract.amount, check_deadline)
     contracts.store_contract(by, project, contract, [part], "purchase", now)
     apply_transition(project, MACHINE, "start", by=by, at=now)
     return projects.milestone_of(contract.id, 1)
@@ -178,7 +178,7 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
         number=number,
         kind="milestone",
         milestone_id=projects.milestone_of(contract.id, 1).id,
-        amount=Money.sum(one.amount for one in receipts),
+        amount=Money.sum(receipt_entry.amount for receipt_entry in receipts),
         withheld=ZERO,
         invoice_number=f"{contract.number}{number}",
         invoice_issuer=payee.credit_code,
@@ -192,8 +192,8 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
     db.session.flush()
     for row, entered in enumerate(receipts, 1):
         receipt = entered._replace(number=normalize_number(entered.number))
-        if used := queries.find_earlier_use(receipt):
-            raise Refused(rules.RECEIPT_USED, row=row, code=projects.by_id(used.project_id).code)
+        if earlier_use := queries.find_earlier_use(receipt):
+            raise Refused(rules.RECEIPT_USED, row=row, code=projects.by_id(earlier_use.project_id).code)
         db.session.add(PurchaseReceipt(project_id=project.id, payment_id=claim.id, **receipt._asdict()))
         db.session.flush()
     waiting.complete_task(project, "claim_receipts", now)
@@ -205,10 +205,15 @@ def claim_receipts(by: Actor, project: Project, receipts: Sequence[Receipt], now
 def _validate_receipts(project: Project, receipts: Sequence[Receipt], now: datetime) -> None:
     """Raise `Refused` unless the receipts date from the project's time and its money covers them."""
     require(receipts, rules.NO_RECEIPT)
-    first, today = (at.astimezone(ZONE).date() for at in (project.born_at, now))
+    first_day, today = (at.astimezone(ZONE).date() for at in (project.born_at, now))
     for row, receipt in enumerate(receipts, 1):
-        require(first <= receipt.issued_on <= today and receipt.amount > ZERO, rules.WRONG_RECEIPT, row=row)
-    total, limit = Money.sum(one.amount for one in receipts), ledger.balance(project.id, "contracted")
+        require(
+            first_day <= receipt.issued_on <= today and receipt.amount > ZERO, rules.WRONG_RECEIPT, row=row
+        )
+    total, limit = (
+        Money.sum(receipt_entry.amount for receipt_entry in receipts),
+        ledger.balance(project.id, "contracted"),
+    )
     require(total <= limit, rules.OVER_LIMIT, total=total, limit=limit)
     require(total == limit or not claims.is_over(project), rules.NOT_AS_SETTLED, total=total, limit=limit)
 

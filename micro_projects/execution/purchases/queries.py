@@ -39,8 +39,10 @@ def _list_claimed(condition: ColumnElement[bool]) -> list[tuple[PurchaseReceipt,
 
 def find_claim_by_number(seller: str, number: str) -> PaymentRequest | None:
     """Return the reimbursement that includes this seller's numbered invoice, or None."""
-    found = _list_claimed(PurchaseReceipt.number == number)
-    return next((claim for one, _hash, claim in found if is_same_seller(one.seller, seller, number)), None)
+    matches = _list_claimed(PurchaseReceipt.number == number)
+    return next(
+        (claim for receipt, _hash, claim in matches if is_same_seller(receipt.seller, seller, number)), None
+    )
 
 
 def find_earlier_use(receipt: Receipt) -> PaymentRequest | None:
@@ -49,10 +51,14 @@ def find_earlier_use(receipt: Receipt) -> PaymentRequest | None:
     Where a number is missing, receipts of one date and amount match by seller or by scan.
     """
     scan = db.session.get_one(File, receipt.file_id)
-    alike = (PurchaseReceipt.issued_on == receipt.issued_on) & (PurchaseReceipt.amount == receipt.amount)
-    for one, digest, claim in _list_claimed(alike):
-        unnumbered = not (one.number and receipt.number)
-        if unnumbered and (digest == scan.sha256 or is_same_seller(one.seller, receipt.seller, "")):
+    same_day_and_amount = (PurchaseReceipt.issued_on == receipt.issued_on) & (
+        PurchaseReceipt.amount == receipt.amount
+    )
+    for claimed_receipt, digest, claim in _list_claimed(same_day_and_amount):
+        unnumbered = not (claimed_receipt.number and receipt.number)
+        if unnumbered and (
+            digest == scan.sha256 or is_same_seller(claimed_receipt.seller, receipt.seller, "")
+        ):
             return claim
     if not receipt.number:
         return None
@@ -65,8 +71,8 @@ def find_earlier_use(receipt: Receipt) -> PaymentRequest | None:
         )
     )
     paid = (
-        one
-        for one, name in db.session.execute(invoiced).all()
+        payment
+        for payment, name in db.session.execute(invoiced).all()
         if is_same_seller(name, receipt.seller, receipt.number)
     )
     return next(paid, None) or find_claim_by_number(receipt.seller, receipt.number)

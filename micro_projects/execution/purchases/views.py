@@ -56,16 +56,20 @@ def record_purchase(code: str) -> Any:
     require(project.state == "funded", WRONG_STATE)
     require(actions.can_purchase(project), rules.NOT_SMALL)
     is_service = project.kind == "service"
-    first = {"title": project.title, "delivered_on": project.planned_on}
-    form = (forms.RecordActivity if is_service else forms.RecordPurchase)(project.kind, lines=[first])
+    first_line = {"title": project.title, "delivered_on": project.planned_on}
+    form = (forms.RecordActivity if is_service else forms.RecordPurchase)(project.kind, lines=[first_line])
 
-    def save(at: datetime) -> None:
+    def save_purchase(at: datetime) -> None:
         """Record the purchase described in the form."""
         purchase = Purchase(
             form.method.data if is_service else "shop",
             form.text.data,
             form.read_lines(),
-            [(one.prepared, one.told) for one in (form.photo1, form.photo2, form.photo3) if one.prepared],
+            [
+                (field.prepared, field.told)
+                for field in (form.photo1, form.photo2, form.photo3)
+                if field.prepared
+            ],
             _store_receipts(project, form, {}, at),
             form.read_feedback() if is_service else None,
         )
@@ -75,7 +79,7 @@ def record_purchase(code: str) -> Any:
         project,
         "project.purchase",
         form,
-        save,
+        save_purchase,
         title=_("登记完成情况并报销"),
         lede=_("办完以后填这一张表。监督员查看、街道验收、公示期满后，财务按票据报销给您。"),
         template="execution/purchases/record.html",
@@ -92,14 +96,14 @@ def claim_receipts(code: str) -> Any:
     earlier = queries.list_receipts(claim.id)
     rows = [
         {
-            "seller": or_blank(one.seller_told),
-            "title": or_blank(one.title_told),
-            "amount": one.amount,
-            "issued_on": one.issued_on,
-            "number": one.number,
+            "seller": or_blank(receipt.seller_told),
+            "title": or_blank(receipt.title_told),
+            "amount": receipt.amount,
+            "issued_on": receipt.issued_on,
+            "number": receipt.number,
             "earlier": scan.token,
         }
-        for one, scan in earlier
+        for receipt, scan in earlier
     ]
     form, scans = forms.ClaimReceipts(receipts=rows), {scan.token: scan.id for _receipt, scan in earlier}
     return handle_project_form(
@@ -147,12 +151,12 @@ def settle_purchase(code: str) -> Any:
     claim = require_found(queries.find_claim(project.id) if project.purchase else None, rules.NOT_SMALL)
     record_version(claim.id)
 
-    def save(at: datetime) -> None:
+    def settle_if_unchanged(at: datetime) -> None:
         """Settle, unless the receipts were replaced after the page was loaded."""
         require_unchanged((queries.find_claim(project.id) or claim).id)
         actions.settle_purchase(get_actor(), project, form.text.data, at)
 
-    checked = (
+    release_conditions = (
         conditions.to_release(project, claim, get_actor(), now())
         if claim.state in projects.OPEN_PAYMENTS
         else []
@@ -161,14 +165,14 @@ def settle_purchase(code: str) -> Any:
         project,
         "project.settle",
         form,
-        save,
+        settle_if_unchanged,
         title=_("报销并决算"),
         lede=_("提交后余款立即退回，决算公开，不能撤回。"),
         label=_("报销并决算"),
         step="settle",
         template="execution/purchases/settle.html",
         claim=claim,
-        unmet=[conditions.shown(one) for one in checked if not one.met],
+        unmet=[conditions.shown(condition) for condition in release_conditions if not condition.met],
     )
 
 

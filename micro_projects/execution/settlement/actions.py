@@ -73,10 +73,10 @@ def begin_settling(by: Actor, project: Project, now: datetime) -> None:
 
 def _await_reimbursement(project: Project, now: datetime) -> None:
     """Pass a small purchase straight to finance, since no contractor reviews its account."""
-    pack = pack_of(project)
+    ruleset = pack_of(project)
     if settlement_queries.draft(project.id) is None:
         _add_draft(project, parties.contract_in_force(project), now)
-    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, pack.settle_days))
+    waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, ruleset.settle_days))
     message = build_message(TO_REIMBURSE, code=project.code, title=project.title)
     disclose(
         project, "moved", message, now, {"became": project.state, "project": project.code, "was": "accepted"}
@@ -93,14 +93,14 @@ def _take_up(project: Project, draft: SettlementDraft, now: datetime) -> None:
         draft.due_at = places.due_after(now, rules.reply_days(days))
         waiting.open_task(project, *rules.TURNS[draft.state], now, due=draft.due_at)
     if draft.state in rules.SILENT:
-        firm = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
-        words = build_message(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
-        inbox.send_notification([firm], words, f"/projects/{project.code}/account", now)
+        representative_id = award_queries.firm_person(parties.contract_in_force(project).contractor_id)
+        message = build_message(ACCOUNT_DRAFTED, title=project.title, at=draft.due_at)
+        inbox.send_notification([representative_id], message, f"/projects/{project.code}/account", now)
     elif draft.state in rules.TURNS:
         reply_actions.tell_office(project, draft, now)
-    words = build_message(TAKEN_UP, code=project.code, title=project.title)
+    message = build_message(TAKEN_UP, code=project.code, title=project.title)
     disclose(
-        project, "moved", words, now, {"became": project.state, "project": project.code, "was": "accepted"}
+        project, "moved", message, now, {"became": project.state, "project": project.code, "was": "accepted"}
     )
 
 
@@ -132,40 +132,43 @@ def _draft(project: Project, now: datetime) -> None:
     due = _add_draft(project, contract, now)
     waiting.open_task(project, "reply_account", "contractor", now, due=due)
     waiting.open_task(project, "settle", "finance", now, due=places.due_after(now, days))
-    firm = award_queries.firm_person(contract.contractor_id)
-    words = build_message(ACCOUNT_DRAFTED, title=project.title, at=due)
-    inbox.send_notification([firm], words, f"/projects/{project.code}/account", now)
-    if left := unasked(project, contract, now):
-        words = build_message(TO_ASK_IN_TIME, title=project.title, amount=left, at=due)
-        inbox.send_notification([firm], words, f"/projects/{project.code}/payments/new", now)
+    representative_id = award_queries.firm_person(contract.contractor_id)
+    message = build_message(ACCOUNT_DRAFTED, title=project.title, at=due)
+    inbox.send_notification([representative_id], message, f"/projects/{project.code}/account", now)
+    if unclaimed := unasked(project, contract, now):
+        message = build_message(TO_ASK_IN_TIME, title=project.title, amount=unclaimed, at=due)
+        inbox.send_notification([representative_id], message, f"/projects/{project.code}/payments/new", now)
     _disclose_draft(project, contract, due, now)
 
 
 def _disclose_draft(project: Project, contract: Contract, due: datetime, now: datetime) -> None:
     """Publish the draft final account: amounts planned and paid, variations and late penalty."""
-    late, plan = claims.penalty_taken(contract, now), settlement_queries.plan(contract.id)
-    known: dict[str, Any] = {
+    late_penalty, plan = claims.penalty_taken(contract, now), settlement_queries.plan(contract.id)
+    params: dict[str, Any] = {
         "code": project.code,
         "title": project.title,
-        "due": plan.whole - late.stands,
+        "due": plan.whole - late_penalty.stands,
         "paid": plan.released,
         "at": due,
     }
-    words = build_message(DRAFTED, **known)
-    if late.stands:
-        words = build_message(DRAFTED_LATE, **known, days=late.delay.days, penalty=late.stands)
+    message = build_message(DRAFTED, **params)
+    if late_penalty.stands:
+        message = build_message(
+            DRAFTED_LATE, **params, days=late_penalty.delay.days, penalty=late_penalty.stands
+        )
     facts = {
         "contracted": contract.amount.fen,
-        "days_late": late.delay.days,
+        "days_late": late_penalty.delay.days,
         "paid": plan.released.fen,
-        "penalty": late.stands.fen,
+        "penalty": late_penalty.stands.fen,
         "planned": plan.whole.fen,
         "reply_until": due.isoformat(),
         "variations": [
-            {"days": v.days, "fen": v.amount.fen, "number": v.number} for v in queries.effective(contract.id)
+            {"days": variation.days, "fen": variation.amount.fen, "number": variation.number}
+            for variation in queries.effective(contract.id)
         ],
     }
-    disclose(project, "account_drafted", words, now, facts)
+    disclose(project, "account_drafted", message, now, facts)
 
 
 def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
@@ -176,16 +179,16 @@ def settle(by: Actor, project: Project, text: str, now: datetime) -> Settlement:
     permit(by, "project.settle", project.place_id, project.path)
     notice_actions.require_gate(project.ref, "E3", now)
     contract = parties.contract_in_force(project)
-    late = claims.penalty_taken(contract, now)
+    late_penalty = claims.penalty_taken(contract, now)
     draft = require_found(settlement_queries.draft(project.id), rules.NO_DRAFT)
-    for one in conditions(project, late.stands, draft, now):
-        require(one.met, one.refusal, **one.facts)
+    for condition in conditions(project, late_penalty.stands, draft, now):
+        require(condition.met, condition.refusal, **condition.facts)
     apply_transition(project, MACHINE, "settle", by=by, at=now)
     waiting.meet_all(project, now)
     if draft.state in rules.SILENT:
         step = "reimburse" if project.purchase else "stand"
         apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
-    return _close(by, project, contract, late, draft.state, text, now)
+    return _close(by, project, contract, late_penalty, draft.state, text, now)
 
 
 PAID = N_("核实的工作都已付清。")
@@ -204,104 +207,133 @@ class Condition:
 
 def conditions(project: Project, penalty: Money, draft: SettlementDraft, now: datetime) -> list[Condition]:
     """Return the conditions for settling: no open payments, verified work paid and the contractor's review over."""
-    open_ = queries.open_payments(project.id)
-    left_open = Money.sum(claims.staying_open(project, now).values())
-    due = unpaid(project) - penalty - left_open
-    made = [
-        Condition(open_ == 0, N_("没有还没办完的请款。"), refusals.PAYMENTS_OPEN, {"open": open_}),
-        Condition(due <= ZERO, STAYS if left_open else PAID, refusals.WORK_UNPAID, {"amount": due}),
+    open_count = queries.open_payments(project.id)
+    unclaimed = Money.sum(claims.staying_open(project, now).values())
+    due = unpaid(project) - penalty - unclaimed
+    base_conditions = [
+        Condition(open_count == 0, N_("没有还没办完的请款。"), refusals.PAYMENTS_OPEN, {"open": open_count}),
+        Condition(due <= ZERO, STAYS if unclaimed else PAID, refusals.WORK_UNPAID, {"amount": due}),
     ]
     if project.purchase:
-        return made
+        return base_conditions
     if draft.state in rules.SILENT:
-        over = now >= draft.due_at
-        words = N_("承接单位逾期没有回复，决算草案照旧。")
-        return [*made, Condition(over, words, rules.NO_REPLY_YET, {"at": draft.due_at})]
+        is_expired = now >= draft.due_at
+        message = N_("承接单位逾期没有回复，决算草案照旧。")
+        return [*base_conditions, Condition(is_expired, message, rules.NO_REPLY_YET, {"at": draft.due_at})]
     state = {"state": rules.DRAFT_STATES[draft.state]}
     ended = draft.state in rules.DRAFT.finals
-    return [*made, Condition(ended, N_("承接单位同意，或者分歧已经了结。"), rules.DISPUTED, state)]
+    return [*base_conditions, Condition(ended, N_("承接单位同意，或者分歧已经了结。"), rules.DISPUTED, state)]
 
 
 def _close(
-    by: Actor, project: Project, contract: Contract, late: Penalty, reply: str, text: str, now: datetime
+    by: Actor,
+    project: Project,
+    contract: Contract,
+    late_penalty: Penalty,
+    reply: str,
+    text: str,
+    now: datetime,
 ) -> Settlement:
     """Deduct the penalty, release the remaining funds, store the final account, post notice E4 and return the
     account.
     """
-    known = {"code": project.code, "title": project.title}
-    open_ = claims.staying_open(project, now)
-    kept = claims.kept_under_contract(project, Money.sum(open_.values()))
-    penalty = _take_penalty(by, project, late, kept, now)
+    params = {"code": project.code, "title": project.title}
+    open_claims = claims.staying_open(project, now)
+    reserved = claims.kept_under_contract(project, Money.sum(open_claims.values()))
+    penalty = _take_penalty(by, project, late_penalty, reserved, now)
     balances = ledger.balances(project.id)
-    left = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - kept
-    funds.settle(by, project.subject, build_message(REMAINDER, **known, remainder=left), None, now, kept)
-    made = Settlement(
+    remainder = balances.get("contracted", ZERO) + balances.get("committed", ZERO) - reserved
+    funds.settle(
+        by, project.subject, build_message(REMAINDER, **params, remainder=remainder), None, now, reserved
+    )
+    settlement = Settlement(
         project_id=project.id,
         contracted=contract.amount
-        + Money.sum(earned(one) for one in queries.contracts(project.id) if one.ended_at),
+        + Money.sum(
+            earned(earlier_contract)
+            for earlier_contract in queries.contracts(project.id)
+            if earlier_contract.ended_at
+        ),
         supplements=ledger.total(project.id, "supplement") - ledger.total(project.id, "reduce"),
         paid=balances.get("paid", ZERO),
         retention=balances.get("retention", ZERO),
         penalty=penalty,
-        owed=kept,
+        owed=reserved,
         remainder=ledger.total(project.id, "settle"),
         text=text,
         by_id=by.id,
         at=now,
     )
-    db.session.add(made)
+    db.session.add(settlement)
     db.session.flush()
-    let_ask_all(project, open_, now)
-    message = _in_words(known, made)
-    if project.paperwork != "works" and not (made.retention or made.owed):
-        message = build_message(SETTLED_NO_RETENTION, **known, paid=made.paid, remainder=made.remainder)
-    _post(by, project, made, message, {"days_late": late.delay.days, "reply": reply}, now)
-    return made
-
-
-def _in_words(known: Mapping[str, str], made: Settlement) -> Sentence:
-    """Build the sentence summarising a final account, mentioning any amount still owed or left over."""
-    sums = {"paid": made.paid, "retention": made.retention}
-    if made.owed and made.remainder:
-        return build_message(SETTLED_OWING, **known, **sums, owed=made.owed, remainder=made.remainder)
-    if made.owed:
-        return build_message(SETTLED_OWING_EVEN, **known, **sums, owed=made.owed)
-    if made.remainder:
-        return build_message(SETTLED, **known, **sums, remainder=made.remainder)
-    return build_message(SETTLED_EVEN, **known, **sums)
-
-
-def _take_penalty(by: Actor, project: Project, late: Penalty, kept: Money, now: datetime) -> Money:
-    """Post the late penalty to the pool, up to the contract balance not `kept` for contractors, and return it."""
-    amount = min(late.stands, ledger.balance(project.id, "contracted") - kept)
-    if amount:
-        words = build_message(
-            PENALTY, code=project.code, title=project.title, days=late.delay.days, amount=amount
+    let_ask_all(project, open_claims, now)
+    message = _in_words(params, settlement)
+    if project.paperwork != "works" and not (settlement.retention or settlement.owed):
+        message = build_message(
+            SETTLED_NO_RETENTION, **params, paid=settlement.paid, remainder=settlement.remainder
         )
-        funds.penalize(by, project.subject, amount, words, {"days_late": late.delay.days}, now)
+    _post(by, project, settlement, message, {"days_late": late_penalty.delay.days, "reply": reply}, now)
+    return settlement
+
+
+def _in_words(params: Mapping[str, str], settlement: Settlement) -> Sentence:
+    """Build the sentence summarising a final account, mentioning any amount still owed or left over."""
+    sums = {"paid": settlement.paid, "retention": settlement.retention}
+    if settlement.owed and settlement.remainder:
+        return build_message(
+            SETTLED_OWING, **params, **sums, owed=settlement.owed, remainder=settlement.remainder
+        )
+    if settlement.owed:
+        return build_message(SETTLED_OWING_EVEN, **params, **sums, owed=settlement.owed)
+    if settlement.remainder:
+        return build_message(SETTLED, **params, **sums, remainder=settlement.remainder)
+    return build_message(SETTLED_EVEN, **params, **sums)
+
+
+def _take_penalty(
+    by: Actor, project: Project, late_penalty: Penalty, reserved: Money, now: datetime
+) -> Money:
+    """Post the late penalty to the pool, up to the contract balance not `reserved` for contractors, and return it."""
+    amount = min(late_penalty.stands, ledger.balance(project.id, "contracted") - reserved)
+    if amount:
+        message = build_message(
+            PENALTY, code=project.code, title=project.title, days=late_penalty.delay.days, amount=amount
+        )
+        funds.penalize(by, project.subject, amount, message, {"days_late": late_penalty.delay.days}, now)
     return amount
 
 
 def _post(
-    by: Actor, project: Project, made: Settlement, words: Sentence, more: dict[str, Any], now: datetime
+    by: Actor,
+    project: Project,
+    settlement: Settlement,
+    message: Sentence,
+    extra_facts: dict[str, Any],
+    now: datetime,
 ) -> None:
     """Post the final account notice E4 with all of the project's ledger postings."""
     facts = {
-        **more,
-        "contracted": made.contracted.fen,
-        **({"owed": made.owed.fen} if made.owed else {}),
-        "paid": made.paid.fen,
-        "penalty": made.penalty.fen,
+        **extra_facts,
+        "contracted": settlement.contracted.fen,
+        **({"owed": settlement.owed.fen} if settlement.owed else {}),
+        "paid": settlement.paid.fen,
+        "penalty": settlement.penalty.fen,
         "postings": [
-            {"act": p.act, "fen": p.amount.fen, "from": p.credit, "number": p.number, "to": p.debit}
-            for p in ledger.all_of(project.id)
+            {
+                "act": posting.act,
+                "fen": posting.amount.fen,
+                "from": posting.credit,
+                "number": posting.number,
+                "to": posting.debit,
+            }
+            for posting in ledger.all_of(project.id)
         ],
-        "remainder": made.remainder.fen,
-        "retention": made.retention.fen,
-        "supplements": made.supplements.fen,
-        "text": made.text,
+        "remainder": settlement.remainder.fen,
+        "retention": settlement.retention.fen,
+        "supplements": settlement.supplements.fen,
+        "text": settlement.text,
     }
-    notice_actions.post_notice(by, "E4", project.subject, [project.ref], words, now, facts=facts)
+    notice_actions.post_notice(by, "E4", project.subject, [project.ref], message, now, facts=facts)
 
 
 def unpaid(project: Project) -> Money:
@@ -329,9 +361,9 @@ def let_ask_all(project: Project, sums: Mapping[int, Money], now: datetime) -> N
 def all_asked(project: Project, contract: Contract, now: datetime) -> None:
     """Close a contract's tasks to claim payment, including those to request reversed payments again."""
     waiting.complete_task(project, "ask_rest", now, contract.id)
-    for one in queries.payments(project.id):
-        if one.contract_id == contract.id and one.state == "reversed" and one.kind not in KEPT:
-            waiting.complete_task(project, "request_again", now, one.id)
+    for payment in queries.payments(project.id):
+        if payment.contract_id == contract.id and payment.state == "reversed" and payment.kind not in KEPT:
+            waiting.complete_task(project, "request_again", now, payment.id)
 
 
 def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, letter: str = "") -> None:
@@ -344,5 +376,7 @@ def let_ask(project: Project, contract: Contract, sum_: Money, now: datetime, le
     due = now + timedelta(days=pack_of(project).pay_days)
     waiting.open_task(project, "ask_rest", "contractor", now, due=due, ref_id=contract.id)
     if letter:
-        words = build_message(letter, title=project.title, amount=sum_, at=due)
-        inbox.send_notification([award_queries.firm_person(contract.contractor_id)], words, url(project), now)
+        message = build_message(letter, title=project.title, amount=sum_, at=due)
+        inbox.send_notification(
+            [award_queries.firm_person(contract.contractor_id)], message, url(project), now
+        )

@@ -42,39 +42,47 @@ def earned(contract: Contract) -> Money:
 
 def penalty_taken(contract: Contract, now: datetime) -> settlement_queries.Penalty:
     """Return the late penalty as the final account would deduct it, capped at what is still unpaid."""
-    late = settlement_queries.penalty(contract, now)
-    return late._replace(stands=settlement_queries.within_unpaid(contract, late.stands))
+    late_penalty = settlement_queries.penalty(contract, now)
+    return late_penalty._replace(stands=settlement_queries.within_unpaid(contract, late_penalty.stands))
 
 
 def claim(project: Project, contract: Contract, now: datetime) -> Money:
     """Return what a contractor can still be paid under a contract: its unpaid verified work less any late penalty."""
-    lost = ZERO
+    deduction = ZERO
     if contract.ended_at is None and project.state != "terminated":
-        settled = queries.settlement(project.id)
-        lost = settled.penalty if settled else penalty_taken(contract, now).stands
-    if lost and settlement_queries.is_ending(project.id):  # No penalty is charged on termination.
-        lost = ZERO
-    return max(owed(contract) - lost, ZERO)
+        settlement = queries.settlement(project.id)
+        deduction = settlement.penalty if settlement else penalty_taken(contract, now).stands
+    if deduction and settlement_queries.is_ending(project.id):  # No penalty is charged on termination.
+        deduction = ZERO
+    return max(owed(contract) - deduction, ZERO)
 
 
 def staying_open(project: Project, now: datetime) -> dict[int, Money]:
     """Return the amounts that a project's contractors are still owed but did not request by their deadline, keyed
     by contract id.
     """
-    limits = _limits(project)
-    found = {}
+    deadlines = _limits(project)
+    amounts = {}
     for contract in queries.contracts(project.id):
         until = _until(project, contract, now)
-        if until <= now and limits.get(contract.id, now) <= now and (sum_ := claim(project, contract, now)):
-            found[contract.id] = sum_
-    return found
+        if (
+            until <= now
+            and deadlines.get(contract.id, now) <= now
+            and (amount := claim(project, contract, now))
+        ):
+            amounts[contract.id] = amount
+    return amounts
 
 
 def times_to_ask(project: Project, now: datetime) -> list[datetime]:
     """Return the deadlines for requesting payment of the project's contractors that are still owed money."""
-    owed_ = [one for one in queries.contracts(project.id) if claim(project, one, now)]
-    return [_until(project, one, now) for one in owed_] + [
-        due for contract_id, due in _limits(project).items() if contract_id in {one.id for one in owed_}
+    unpaid_contracts = [
+        contract for contract in queries.contracts(project.id) if claim(project, contract, now)
+    ]
+    return [_until(project, contract, now) for contract in unpaid_contracts] + [
+        due
+        for contract_id, due in _limits(project).items()
+        if contract_id in {contract.id for contract in unpaid_contracts}
     ]
 
 
@@ -91,9 +99,14 @@ def _until(project: Project, contract: Contract, now: datetime) -> datetime:
     """
     if contract.ended_at is not None:
         return contract.ended_at + timedelta(days=pack_of(project).pay_days)
-    ending = queries.termination(project.id)
-    if ending is not None and ending.carried and ending.carried_at and ending.contract_id is None:
-        return asked_until(project, ending.carried_at)
+    termination = queries.termination(project.id)
+    if (
+        termination is not None
+        and termination.carried
+        and termination.carried_at
+        and termination.contract_id is None
+    ):
+        return asked_until(project, termination.carried_at)
     draft = settlement_queries.draft(project.id)
     return draft.due_at if draft else now + timedelta(days=1)
 
@@ -107,18 +120,18 @@ def _limits(project: Project) -> dict[int, datetime]:
     """Return the latest deadline of the project's open tasks for contractors to request payment, keyed by contract
     id.
     """
-    found: dict[int, datetime] = {}
-    for what, ref, contract, due in db.session.execute(*_select_limits(project.id)):
-        which = contract if what == "request_again" else ref
-        found[which] = max(due, found.get(which, due))
-    return found
+    deadlines: dict[int, datetime] = {}
+    for task_kind, ref, contract, due in db.session.execute(*_select_limits(project.id)):
+        contract_id = contract if task_kind == "request_again" else ref
+        deadlines[contract_id] = max(due, deadlines.get(contract_id, due))
+    return deadlines
 
 
 @built_once
 def _select_limits(project_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for the deadlines of a project's open tasks to request payment."""
-    of = select(PaymentRequest.contract_id).where(PaymentRequest.id == Wait.ref_id).scalar_subquery()
-    return select(Wait.what, Wait.ref_id, of, Wait.due_at).where(
+    contract_id = select(PaymentRequest.contract_id).where(PaymentRequest.id == Wait.ref_id).scalar_subquery()
+    return select(Wait.what, Wait.ref_id, contract_id, Wait.due_at).where(
         Wait.project_id == project_id, Wait.what.in_(ASKS), Wait.met_at.is_(None), Wait.due_at.is_not(None)
     )
 

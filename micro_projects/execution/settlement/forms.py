@@ -18,8 +18,8 @@ LEFT = _l("违约金有变的才填，只能比现在少；全部免除填0，�
 
 def _answer(label: Any) -> TextAreaField:
     """Build the required text field for a published reply that accepts or rejects, with reasons."""
-    words = _l("写明接受还是不接受、为什么。会公开。")
-    return TextAreaField(label, [required(), at_most(1000)], description=words)
+    description = _l("写明接受还是不接受、为什么。会公开。")
+    return TextAreaField(label, [required(), at_most(1000)], description=description)
 
 
 class Settle(Form):
@@ -47,7 +47,7 @@ class Dispute(Form):
         """Return the contractor's objections to the draft final account by topic (`delay`, `work`, `other`); empty
         where there is none.
         """
-        return {about: self[about].data or "" for about in rules.POINTS}
+        return {topic: self[topic].data or "" for topic in rules.POINTS}
 
 
 class Answers(Form):
@@ -71,7 +71,7 @@ class Decide(Form):
     how = RadioField(
         _l("怎么了结的"),
         [require_choice()],
-        choices=[SelectChoice(k, _l(v)) for k, v in rules.DECIDED.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in rules.DECIDED.items()],
     )
     met_on = DateField(
         _l("会面日期"),
@@ -103,7 +103,7 @@ class Terminate(Form):
     fault = RadioField(
         _l("责任在谁"),
         [require_choice()],
-        choices=[SelectChoice(k, _l(v)) for k, v in rules.FAULTS.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in rules.FAULTS.items()],
         description=_l("承接单位会先说明情况；议事会连同责任一起表决。"),
     )
     reason = TextAreaField(_l("理由"), [required(), at_most(1000)], description=PUBLIC)
@@ -115,7 +115,7 @@ class Replace(Terminate):
     fault = RadioField(
         _l("责任在谁"),
         [require_choice()],
-        choices=[SelectChoice(k, _l(v)) for k, v in rules.FAULTS.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in rules.FAULTS.items()],
         description=_l("是承接单位的责任的，换下后按规则公示暂停它承接项目。"),
     )
 

@@ -75,7 +75,7 @@ class Account:
     @property
     def varied(self) -> Money:
         """The net total of the variations in effect."""
-        return Money.sum(v.amount for v in self.variations)
+        return Money.sum(variation.amount for variation in self.variations)
 
     @property
     def all_back(self) -> Money:
@@ -97,19 +97,21 @@ class Account:
         """The total that the project returns to its funding sources once its final account is closed, excluding the
         penalty and anything owed to contractors.
         """
-        owed = Money.sum(one.owed for one in self.before)
+        owed = Money.sum(earlier.owed for earlier in self.before)
         return max(self.left - self.unpaid - self.late.stands - owed, ZERO) + self.all_back
 
     @property
     def all_due(self) -> Money:
         """The total due to the current and earlier contractors."""
-        return (self.due if self.unearned is None else self.earned) + Money.sum(o.earned for o in self.before)
+        return (self.due if self.unearned is None else self.earned) + Money.sum(
+            earlier.earned for earlier in self.before
+        )
 
     @property
     def all_paid(self) -> Money:
         """The total paid to all contractors, including retention and excluding unearned advances."""
-        own = self.plan.released - (self.unearned or ZERO)
-        return own + Money.sum(one.released - one.unearned for one in self.before)
+        current_paid = self.plan.released - (self.unearned or ZERO)
+        return current_paid + Money.sum(earlier.released - earlier.unearned for earlier in self.before)
 
     @property
     def all_unpaid(self) -> Money:
@@ -122,34 +124,69 @@ def account_of(whole: ProjectPage, now: datetime) -> Account | None:
     contract = whole.contract
     if contract is None:
         return None
-    varied = [v for v in queries.variations(whole.project.id) if v.state == "effective"]
-    varied = [v for v in varied if v.contract_id == contract.id]
-    late, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
-    left = whole.balances["contracted"] + whole.balances["committed"]
-    worked = settlement_queries.worked_before(contract)
-    back = settlement_queries.given_back(whole.project.id) if whole.settlement or worked else {}
-    early = contract.ended_at is not None or whole.project.state == "terminated"
-    since = whole.settlement and Money.sum(back.values()) > whole.settlement.remainder
-    gone = settlement_queries.came_back(whole.project.id) if since or (early and worked) else {}
-    before = [_replaced(one, gone.get(one.contract.id, ZERO)) for one in worked]
-    if not early:
-        done = whole.settlement
-        most = done.penalty if done else settlement_queries.within_unpaid(contract, late.stands)
-        taken, not_owed = late._replace(stands=min(late.stands, most)), gone.get(contract.id, ZERO)
-        return Account(varied, taken, plan, left, back, None, ZERO, before, not_owed, late.stands)
-    return Account(varied, late, plan, left, back, unearned(contract), claims.owed(contract), before)
+    variations = [
+        variation for variation in queries.variations(whole.project.id) if variation.state == "effective"
+    ]
+    variations = [variation for variation in variations if variation.contract_id == contract.id]
+    late_penalty, plan = settlement_queries.penalty(contract, now), settlement_queries.plan(contract.id)
+    remaining = whole.balances["contracted"] + whole.balances["committed"]
+    earlier_work = settlement_queries.worked_before(contract)
+    returned = settlement_queries.given_back(whole.project.id) if whole.settlement or earlier_work else {}
+    ended_early = contract.ended_at is not None or whole.project.state == "terminated"
+    has_later_returns = whole.settlement and Money.sum(returned.values()) > whole.settlement.remainder
+    reversed_amounts = (
+        settlement_queries.came_back(whole.project.id)
+        if has_later_returns or (ended_early and earlier_work)
+        else {}
+    )
+    earlier_accounts = [
+        _replaced(earlier, reversed_amounts.get(earlier.contract.id, ZERO)) for earlier in earlier_work
+    ]
+    if not ended_early:
+        settlement = whole.settlement
+        max_penalty = (
+            settlement.penalty
+            if settlement
+            else settlement_queries.within_unpaid(contract, late_penalty.stands)
+        )
+        deducted, not_owed = (
+            late_penalty._replace(stands=min(late_penalty.stands, max_penalty)),
+            reversed_amounts.get(contract.id, ZERO),
+        )
+        return Account(
+            variations,
+            deducted,
+            plan,
+            remaining,
+            returned,
+            None,
+            ZERO,
+            earlier_accounts,
+            not_owed,
+            late_penalty.stands,
+        )
+    return Account(
+        variations,
+        late_penalty,
+        plan,
+        remaining,
+        returned,
+        unearned(contract),
+        claims.owed(contract),
+        earlier_accounts,
+    )
 
 
-def _replaced(one: Worked, not_owed: Money) -> Replaced:
+def _replaced(work: Worked, not_owed: Money) -> Replaced:
     """Summarise a replaced contractor's account: amount released, unearned advance and amount still owed."""
-    share = earned_advance(one.contract.advance, one.done)
-    owed = one.worth - one.paid + max(share - one.advanced, ZERO)
+    share = earned_advance(work.contract.advance, work.done)
+    owed = work.worth - work.paid + max(share - work.advanced, ZERO)
     return Replaced(
-        one.firm,
-        one.contract.number,
-        released=one.advanced + one.paid,
-        unearned=max(one.advanced - share, ZERO),
-        owed=claims.owed(one.contract) if not_owed else owed,
+        work.firm,
+        work.contract.number,
+        released=work.advanced + work.paid,
+        unearned=max(work.advanced - share, ZERO),
+        owed=claims.owed(work.contract) if not_owed else owed,
     )
 
 
@@ -160,6 +197,11 @@ def standing(
     if account is None or draft is None:
         return []
     return [
-        (_(one.good) if one.met else translate_refusal(one.refusal, dict(one.facts))[0], one.met)
-        for one in settlement_actions.conditions(project, account.late.stands, draft, now)
+        (
+            _(condition.good)
+            if condition.met
+            else translate_refusal(condition.refusal, dict(condition.facts))[0],
+            condition.met,
+        )
+        for condition in settlement_actions.conditions(project, account.late.stands, draft, now)
     ]

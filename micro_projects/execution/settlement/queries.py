@@ -53,19 +53,21 @@ def undrafted() -> Sequence[Project]:
 
 def penalty(contract: Contract, now: datetime) -> Penalty:
     """Compute a contract's current late penalty from its dates, taking any waiver into account."""
-    late = delay(contract, now)
-    computed = rules.penalty(contract.amount, contract.penalty, contract.penalty_most, late.days)
-    lowered = waiver(contract)
-    if lowered and lowered.at < contract.at and computed <= lowered.stands:
-        lowered = None  # An earlier contractor's waiver, which has no effect here.
-    stands = min(computed, lowered.stands) if lowered else computed
-    return Penalty(late, computed, stands, lowered)
+    contract_delay = delay(contract, now)
+    computed = rules.penalty(contract.amount, contract.penalty, contract.penalty_most, contract_delay.days)
+    applied_waiver = waiver(contract)
+    if applied_waiver and applied_waiver.at < contract.at and computed <= applied_waiver.stands:
+        applied_waiver = None  # An earlier contractor's waiver, which has no effect here.
+    payable = min(computed, applied_waiver.stands) if applied_waiver else computed
+    return Penalty(contract_delay, computed, payable, applied_waiver)
 
 
 def waiver(contract: Contract) -> PenaltyWaiver | None:
     """Return the latest penalty waiver granted during a contract or used in its settlement, or None."""
-    asked = _waiver(contract.project_id, contract.at, contract.ended_at, ended=contract.ended_at is not None)
-    return db.session.scalars(*asked).first()
+    statement = _waiver(
+        contract.project_id, contract.at, contract.ended_at, ended=contract.ended_at is not None
+    )
+    return db.session.scalars(*statement).first()
 
 
 @built_once
@@ -76,9 +78,9 @@ def _waiver(
     settled_with = exists().where(
         Settlement.project_id == project_id, Settlement.penalty <= PenaltyWaiver.stands
     )
-    own = PenaltyWaiver.at >= since
-    of_it = own & (PenaltyWaiver.at <= until) if ended else own | settled_with
-    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == project_id, of_it)
+    after_start = PenaltyWaiver.at >= since
+    applies = after_start & (PenaltyWaiver.at <= until) if ended else after_start | settled_with
+    query = select(PenaltyWaiver).where(PenaltyWaiver.project_id == project_id, applies)
     return query.order_by(PenaltyWaiver.id.desc()).limit(1)
 
 
@@ -86,13 +88,13 @@ def delay(contract: Contract, now: datetime) -> Delay:
     """Return a contract's delay: from its current end date until completion, the start of a pause or `now`."""
     if last_session := _find_last_session(contract):
         return Delay(contract.planned_on or contract.ends_on, contract.ends_on, last_session, finished=True)
-    shown = rules.shown_at(_showings(contract.project_id))
-    stopped = pause(contract.project_id) if by_id(contract.project_id).state == "suspended" else None
+    presented_at = rules.shown_at(_showings(contract.project_id))
+    current_pause = pause(contract.project_id) if by_id(contract.project_id).state == "suspended" else None
     return Delay(
         signed=contract.planned_on or contract.ends_on,
         last=contract.ends_on,
-        until=(shown or (stopped.at if stopped else now)).astimezone(ZONE).date(),
-        finished=shown is not None,
+        until=(presented_at or (current_pause.at if current_pause else now)).astimezone(ZONE).date(),
+        finished=presented_at is not None,
     )
 
 
@@ -108,13 +110,13 @@ def _find_last_session(contract: Contract) -> date | None:
 def _showings(project_id: int) -> list[Showing]:
     """Return, for each of a project's acceptances in order, when the work was last presented and its result."""
     rows: Any = db.session.execute(*_select_showings(project_id))
-    return [Showing(bool(r[0]), max(r[1], r[2] or r[1]), bool(r[3])) for r in rows]
+    return [Showing(bool(row[0]), max(row[1], row[2] or row[1]), bool(row[3])) for row in rows]
 
 
 @built_once
 def _select_showings(project_id: int) -> Select[bool, datetime, datetime, bool]:
     """Build the query for each acceptance round: confirmed, time requested, last rectification, any item failing."""
-    mended = (
+    rectified_at = (
         select(func.max(CheckTurn.at))
         .join(CheckItem, CheckItem.id == CheckTurn.item_id)
         .where(CheckItem.acceptance_id == Acceptance.id, CheckTurn.kind == "answered")
@@ -127,7 +129,7 @@ def _select_showings(project_id: int) -> Select[bool, datetime, datetime, bool]:
         .correlate(Acceptance)
         .exists()
     )
-    query = select(Acceptance.confirmed_at.is_not(None), Acceptance.requested_at, mended, failing)
+    query = select(Acceptance.confirmed_at.is_not(None), Acceptance.requested_at, rectified_at, failing)
     return query.where(Acceptance.project_id == project_id).order_by(Acceptance.number)
 
 
@@ -151,8 +153,8 @@ def kept_for_penalty(project: Project, contract: Contract, now: datetime) -> Mon
     This is the maximum penalty before acceptance and the actual one after it. It is zero for an ended contract and
     for a project that is settled or being terminated.
     """
-    over = contract.ended_at is not None or project.state in AFTER_SETTLEMENT
-    if not contract.penalty or over or is_ending(project.id):
+    is_closed = contract.ended_at is not None or project.state in AFTER_SETTLEMENT
+    if not contract.penalty or is_closed or is_ending(project.id):
         return ZERO
     if is_accepted(project.id):
         return within_unpaid(contract, penalty(contract, now).stands)
@@ -194,14 +196,14 @@ def worked_before(contract: Contract) -> list[Worked]:
     rows: Any = db.session.execute(*_worked_before(contract.project_id, contract.id))
     return [
         Worked(
-            one,
-            firm,
-            int(done or 0),
-            Money(_fen(worth) + _fen(more)),
+            earlier_contract,
+            contractor_name,
+            int(progress or 0),
+            Money(_fen(worth) + _fen(variations)),
             Money(_fen(advanced)),
             Money(_fen(paid)),
         )
-        for one, firm, done, worth, more, advanced, paid in rows
+        for earlier_contract, contractor_name, progress, worth, variations, advanced, paid in rows
     ]
 
 
@@ -219,7 +221,7 @@ def _worked_before(project_id: int, contract_id: int) -> Executable:
         select(func.sum(PaymentRequest.amount)).where(*released, PaymentRequest.kind == "milestone"),
     )
     return (
-        select(Contract, Contractor.name, *(one.correlate(Contract).scalar_subquery() for one in sums))
+        select(Contract, Contractor.name, *(total.correlate(Contract).scalar_subquery() for total in sums))
         .join(Contractor, Contractor.id == Contract.contractor_id)
         .where(Contract.project_id == project_id, Contract.id < contract_id)
         .order_by(Contract.id)
@@ -242,8 +244,8 @@ class Plan(NamedTuple):
 
 def plan(contract_id: int) -> Plan:
     """Return a contract's planned, requested and released totals."""
-    advance, milestones, more, requested, released = _planned(contract_id)
-    return Plan(Money(advance + milestones + more), Money(requested), Money(released))
+    advance, milestones, variations, requested, released = _planned(contract_id)
+    return Plan(Money(advance + milestones + variations), Money(requested), Money(released))
 
 
 def within_unpaid(contract: Contract, penalty: Money) -> Money:
@@ -253,17 +255,17 @@ def within_unpaid(contract: Contract, penalty: Money) -> Money:
     """
     if not penalty:
         return ZERO
-    advance, milestones, more, _, *released = _planned(contract.id, _released_at_draft(contract))
-    return min(penalty, Money(advance + milestones + more - max(released)))
+    advance, milestones, variations, _, *released = _planned(contract.id, _released_at_draft(contract))
+    return min(penalty, Money(advance + milestones + variations - max(released)))
 
 
 def _released_at_draft(contract: Contract) -> Select[Any]:
     """Select the total of a contract's advance and milestone payments that stood released when settlement began, by
     audit trail order; NULL before there is a draft final account.
     """
-    begun = get_alias(JournalEntry, "begun")
-    first = select(func.min(begun.id)).where(
-        begun.subject_id == contract.project_id, begun.act == "project.begin_settling"
+    start_entry = get_alias(JournalEntry, "begun")
+    first = select(func.min(start_entry.id)).where(
+        start_entry.subject_id == contract.project_id, start_entry.act == "project.begin_settling"
     )
     before = exists().where(
         JournalEntry.subject_id == PaymentRequest.id, JournalEntry.id < first.scalar_subquery()
@@ -276,12 +278,12 @@ def _released_at_draft(contract: Contract) -> Select[Any]:
     )
 
 
-def _planned(contract_id: int, *further: Select[Any]) -> list[int]:
+def _planned(contract_id: int, *extra_sums: Select[Any]) -> list[int]:
     """Return a contract's advance, milestone, variation, requested and released totals in fen, then `further` sums."""
-    query, given = _sums(contract_id)
-    if further:
-        query = query.add_columns(*(one.scalar_subquery() for one in further))
-    return [_fen(value) for value in db.session.execute(query, given).one()]
+    query, params = _sums(contract_id)
+    if extra_sums:
+        query = query.add_columns(*(total.scalar_subquery() for total in extra_sums))
+    return [_fen(value) for value in db.session.execute(query, params).one()]
 
 
 @built_once
@@ -293,16 +295,16 @@ def _sums(contract_id: int) -> Select[*tuple[Any, ...]]:
     varied = select(func.sum(Variation.amount)).where(
         Variation.contract_id == contract_id, Variation.state == "effective"
     )
-    asked = select(func.sum(PaymentRequest.amount)).where(
+    requested = select(func.sum(PaymentRequest.amount)).where(
         PaymentRequest.contract_id == contract_id, PaymentRequest.kind.in_(("advance", "milestone"))
     )
     sums = (
         planned,
         varied,
-        asked.where(PaymentRequest.state.not_in(VOID_PAYMENTS)),
-        asked.where(PaymentRequest.state == "released"),
+        requested.where(PaymentRequest.state.not_in(VOID_PAYMENTS)),
+        requested.where(PaymentRequest.state == "released"),
     )
-    query = select(Contract.advance, *(one.scalar_subquery() for one in sums))
+    query = select(Contract.advance, *(total.scalar_subquery() for total in sums))
     return query.where(Contract.id == contract_id)
 
 

@@ -59,14 +59,14 @@ def agree(by: Actor, project: Project, now: datetime) -> None:
 def dispute(by: Actor, project: Project, points: Mapping[str, str], now: datetime) -> None:
     """Record the contractor's dispute of the draft account; `points` maps keys of `rules.POINTS` to its text."""
     draft = _of_contractor(by, project, "dispute", now)
-    said_of = {about: text for about, text in points.items() if text.strip()}
-    require(said_of, rules.NO_POINT)
+    disputed = {topic: text for topic, text in points.items() if text.strip()}
+    require(disputed, rules.NO_POINT)
     db.session.add_all(
-        SettlementPoint(draft_id=draft.id, about=about, text=text, answer=None)
-        for about, text in said_of.items()
+        SettlementPoint(draft_id=draft.id, about=topic, text=text, answer=None)
+        for topic, text in disputed.items()
     )
     draft.replied_by = by.id
-    _reply(by, project, draft, "dispute", now, holder="officer", what="answer_account")
+    _reply(by, project, draft, "dispute", now, holder="officer", next_task="answer_account")
     tell_office(project, draft, now)
 
 
@@ -82,14 +82,18 @@ def answer(
     parties.require_no_conflict_of_interest(by, project)
     points = settlement_queries.points(draft.id)
     rules.DRAFT.target(draft.state, "answer")
-    require(all(answers.get(p.about, "").strip() for p in points), rules.EACH_ANSWERED)
+    require(
+        all(answers.get(disputed_point.about, "").strip() for disputed_point in points), rules.EACH_ANSWERED
+    )
     for point in points:
         point.answer = answers[point.about]
     draft.answered_by = by.id
     if penalty is not None:
-        about_delay = next((p for p in points if p.about == "delay"), points[0])
-        _lower(by, project, penalty, answers[about_delay.about], now)
-    _reply(by, project, draft, "answer", now, holder="contractor", what="reply_account")
+        delay_point = next(
+            (disputed_point for disputed_point in points if disputed_point.about == "delay"), points[0]
+        )
+        _lower(by, project, penalty, answers[delay_point.about], now)
+    _reply(by, project, draft, "answer", now, holder="contractor", next_task="reply_account")
     _tell_firm(project, draft, now)
 
 
@@ -100,7 +104,7 @@ def insist(by: Actor, project: Project, text: str, now: datetime) -> None:
     draft = _of_contractor(by, project, "insist", now)
     require(text.strip(), refusals.REASON_NEEDED)
     draft.insisted = text
-    _reply(by, project, draft, "insist", now, holder="officer", what="decide_account")
+    _reply(by, project, draft, "insist", now, holder="officer", next_task="decide_account")
     tell_office(project, draft, now)
 
 
@@ -139,23 +143,23 @@ def waive_penalty(by: Actor, project: Project, stands: Money, reason: str, now: 
     return _lower(by, project, stands, reason, now)
 
 
-def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetime) -> PenaltyWaiver:
-    """Reduce the late penalty to `stands`, notify the council, publish the reason and return the waiver.
+def _lower(by: Actor, project: Project, new_penalty: Money, reason: str, now: datetime) -> PenaltyWaiver:
+    """Reduce the late penalty to `new_penalty`, notify the council, publish the reason and return the waiver.
 
     Raises `Refused` without a reason, with a conflict of interest, after settlement or if the amount is not lower.
     """
     require(reason.strip(), refusals.REASON_NEEDED)
     parties.require_no_conflict_of_interest(by, project)
     require(project.state not in AFTER_SETTLEMENT, refusals.NOT_RUNNING)
-    late = claims.penalty_taken(parties.contract_in_force(project), now)
-    require(late.stands, rules.NO_PENALTY)
-    require(stands < late.stands, rules.NOT_LESS, penalty=late.stands)
+    late_penalty = claims.penalty_taken(parties.contract_in_force(project), now)
+    require(late_penalty.stands, rules.NO_PENALTY)
+    require(new_penalty < late_penalty.stands, rules.NOT_LESS, penalty=late_penalty.stands)
     row = PenaltyWaiver(
-        project_id=project.id, was=late.stands, stands=stands, reason=reason, by_id=by.id, at=now
+        project_id=project.id, was=late_penalty.stands, stands=new_penalty, reason=reason, by_id=by.id, at=now
     )
     db.session.add(row)
     db.session.flush()
-    journal.write_audit_entry(by, "project.waive_penalty", project.ref, now, fen=stands.fen)
+    journal.write_audit_entry(by, "project.waive_penalty", project.ref, now, fen=new_penalty.fen)
     council = (
         disclosure_hooks.list_council_members(project.place_id)
         if disclosure_hooks.list_council_members.is_implemented()
@@ -163,26 +167,26 @@ def _lower(by: Actor, project: Project, stands: Money, reason: str, now: datetim
     )
     inbox.send_notification(
         council,
-        build_message(PENALTY_WAIVED, title=project.title, was=row.was, stands=stands),
+        build_message(PENALTY_WAIVED, title=project.title, was=row.was, stands=new_penalty),
         _url(project),
         now,
     )
-    words = build_message(
+    message = build_message(
         WAIVED,
         code=project.code,
         title=project.title,
-        days=late.delay.days,
+        days=late_penalty.delay.days,
         was=row.was,
-        stands=stands,
+        stands=new_penalty,
         reason=reason,
     )
     facts = {
-        "days_late": late.delay.days,
-        "penalty": stands.fen,
+        "days_late": late_penalty.delay.days,
+        "penalty": new_penalty.fen,
         "penalty_was": row.was.fen,
         "reason": reason,
     }
-    disclose(project, "penalty_waived", words, now, facts)
+    disclose(project, "penalty_waived", message, now, facts)
     return row
 
 
@@ -205,38 +209,45 @@ def _reply(
     now: datetime,
     *,
     holder: str = "",
-    what: str = "",
+    next_task: str = "",
 ) -> None:
-    """Apply a transition to the draft account, open the next task (`what`, for `holder`) if any, and publish it."""
+    """Apply a transition to the draft account, open the next task (`next_task`, for `holder`) if any, and publish it."""
     require(project.state == "settling", WRONG_STATE)
-    for turn in ("reply_account", "answer_account", "decide_account"):
-        waiting.complete_task(project, turn, now)
-    if what:
+    for task in ("reply_account", "answer_account", "decide_account"):
+        waiting.complete_task(project, task, now)
+    if next_task:
         draft.due_at = places.due_after(now, rules.reply_days(pack_of(project).settle_days))
-        waiting.open_task(project, what, holder, now, due=draft.due_at)
+        waiting.open_task(project, next_task, holder, now, due=draft.due_at)
     apply_transition(draft, rules.DRAFT, step, by=by, at=now, project=project.id)
     _disclose(project, draft, now)
 
 
 def _disclose(project: Project, draft: SettlementDraft, now: datetime) -> None:
     """Publish the current stage of the contractor's review of the draft final account."""
-    late = claims.penalty_taken(parties.contract_in_force(project), now)
-    facts: dict[str, Any] = {"penalty": late.stands.fen, "reply": draft.state}
+    late_penalty = claims.penalty_taken(parties.contract_in_force(project), now)
+    facts: dict[str, Any] = {"penalty": late_penalty.stands.fen, "reply": draft.state}
     if draft.state in ("disputed", "answered"):
         facts["disagreements"] = [
-            {"about": p.about, "text": mark_user_text(p.text_told if draft.state == "answered" else p.text)}
-            | ({"answer": p.answer} if p.answer else {})
-            for p in settlement_queries.points(draft.id)
+            {
+                "about": point.about,
+                "text": mark_user_text(point.text_told if draft.state == "answered" else point.text),
+            }
+            | ({"answer": point.answer} if point.answer else {})
+            for point in settlement_queries.points(draft.id)
         ]
     if draft.state == "insisted":
         facts["reason"] = mark_user_text(draft.insisted or "")
     if draft.state == "decided":
         facts |= {"how": draft.how, "text": draft.decision}
         facts |= {"held_on": draft.met_on.isoformat()} if draft.met_on else {}
-    words = build_message(
-        SAID[draft.state], code=project.code, title=project.title, at=draft.due_at, penalty=late.stands
+    message = build_message(
+        SAID[draft.state],
+        code=project.code,
+        title=project.title,
+        at=draft.due_at,
+        penalty=late_penalty.stands,
     )
-    disclose(project, "account_reply", words, now, facts)
+    disclose(project, "account_reply", message, now, facts)
 
 
 def _took_part(project: Project, draft: SettlementDraft, person_id: int) -> bool:
@@ -250,8 +261,12 @@ def free_of(project: Project, draft: SettlementDraft, person_ids: Iterable[int])
     """Return those of `person_ids` who may handle a contractor's dispute of the final account: they have no
     conflict of interest and, for the final ruling, have never handled the project.
     """
-    apart = set(person_ids) - asked_queries.list_recused_people(project.id)
-    return {one for one in apart if draft.state != "insisted" or not _took_part(project, draft, one)}
+    unrecused = set(person_ids) - asked_queries.list_recused_people(project.id)
+    return {
+        person_id
+        for person_id in unrecused
+        if draft.state != "insisted" or not _took_part(project, draft, person_id)
+    }
 
 
 def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None:
@@ -259,24 +274,32 @@ def tell_office(project: Project, draft: SettlementDraft, now: datetime) -> None
 
     If no one is eligible, all of them and the administrators are asked for another appointee.
     """
-    held = people.holders(project.path, now, ("officer", "district", "admin"))
-    told, letter = {h.person_id for h in held}, ACCOUNT_NOBODY
+    holders = people.holders(project.path, now, ("officer", "district", "admin"))
+    recipients, template = {holder.person_id for holder in holders}, ACCOUNT_NOBODY
     for role in ("officer", "district"):
-        if free := free_of(project, draft, (h.person_id for h in held if h.role == role)):
-            told, letter = free, ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED
+        if eligible_ids := free_of(
+            project, draft, (holder.person_id for holder in holders if holder.role == role)
+        ):
+            recipients, template = (
+                eligible_ids,
+                ACCOUNT_INSISTED if draft.state == "insisted" else ACCOUNT_DISPUTED,
+            )
             waiting.hand_to(project, rules.TURNS[draft.state][0], role)
             break
     inbox.send_notification(
-        told, build_message(letter, title=project.title, at=draft.due_at), _url(project), now
+        recipients, build_message(template, title=project.title, at=draft.due_at), _url(project), now
     )
 
 
 def _tell_firm(project: Project, draft: SettlementDraft, now: datetime) -> None:
     """Notify the contractor that its disputed points have been answered."""
     contract = parties.contract_in_force(project)
-    firm = award_queries.firm_person(contract.contractor_id)
+    representative_id = award_queries.firm_person(contract.contractor_id)
     inbox.send_notification(
-        [firm], build_message(ACCOUNT_ANSWERED, title=project.title, at=draft.due_at), _url(project), now
+        [representative_id],
+        build_message(ACCOUNT_ANSWERED, title=project.title, at=draft.due_at),
+        _url(project),
+        now,
     )
 
 

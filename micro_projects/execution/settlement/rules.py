@@ -50,9 +50,9 @@ def shown_at(showings: Sequence[Showing]) -> datetime | None:
 
     Returns None while the contractor still has work to do. `showings` must be oldest first.
     """
-    for one in showings:
-        if one.confirmed:
-            return one.at
+    for attempt in showings:
+        if attempt.confirmed:
+            return attempt.at
     newest = showings[-1] if showings else None
     return newest.at if newest and not newest.failing else None
 

@@ -30,18 +30,18 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 def account(code: str) -> Any:
     """Show a project's final account: amounts, penalty, remainder and the state of any dispute."""
     by = get_actor_or_none()
-    whole = page_queries.load_project_page(code, by.id if by else 0)
-    project = whole.project
+    page = page_queries.load_project_page(code, by.id if by else 0)
+    project = page.project
     draft, points = settlement_queries.drafted(project.id)
     return render_template(
         "execution/account.html",
-        whole=whole,
+        whole=page,
         project=project,
-        sums=None if project.purchase else account_of(whole, now()),
+        sums=None if project.purchase else account_of(page, now()),
         draft=draft,
         points=points,
         may=lambda name: may(by, name, project.place_id, project.path),
-        firm=parties.acts_for(by, project, whole.contractor),
+        firm=parties.acts_for(by, project, page.contractor),
         stands_aside=lambda: draft and not actions.free_of(project, draft, [get_actor().id]),
         too_late=project.state == "settling"
         and draft
@@ -77,18 +77,18 @@ def agree(code: str) -> Any:
             penalty=penalty,
         )
 
-    def do(at: datetime) -> None:
+    def agree_if_unchanged(at: datetime) -> None:
         """Record the contractor's agreement to the draft account, unless it changed after the page was loaded."""
         # Otherwise the command reports why it is not possible.
-        if (there := _to_agree(project, at))[0] in rules.SILENT:
-            require_unchanged(str(there))
+        if (current_terms := _to_agree(project, at))[0] in rules.SILENT:
+            require_unchanged(str(current_terms))
         actions.agree(get_actor(), project, at)
 
     return handle_project_form(
         project,
         "project.reply_account",
         form,
-        do,
+        agree_if_unchanged,
         title=_("同意决算草案"),
         states=("settling",),
         template="execution/account_points.html" if points else "execution/act.html",
@@ -133,19 +133,19 @@ def answer_account(code: str) -> Any:
     """Show and handle the officer's form for answering each disputed point."""
     project, form = queries.project(code), forms.Answers()
     points = settlement_queries.drafted(project.id)[1]
-    for about in rules.POINTS.keys() - {p.about for p in points}:
-        del form[about]
+    for topic in rules.POINTS.keys() - {point.about for point in points}:
+        del form[topic]
 
-    def do(at: Any) -> None:
+    def save_answers(at: Any) -> None:
         """Record the submitted answer to each point that the contractor disputes in the draft final account."""
-        answers = {p.about: form[p.about].data or "" for p in points}
+        answers = {point.about: form[point.about].data or "" for point in points}
         actions.answer(get_actor(), project, answers, form.penalty.data, at)
 
     return handle_project_form(
         project,
         "project.answer_account",
         form,
-        do,
+        save_answers,
         title=_("答复对决算的不同意见"),
         states=("settling",),
         template="execution/account_points.html",
@@ -182,16 +182,18 @@ def decide(code: str) -> Any:
     draft, points = settlement_queries.drafted(project.id)
     between(form.met_on, min(project.state_since, (draft or project).state_since), now())
 
-    def do(at: Any) -> None:
+    def save_decision(at: Any) -> None:
         """Record the submitted decision on the disputed final account."""
-        met = form.met_on.data if form.how.data == "meeting" else None
-        actions.decide(get_actor(), project, form.how.data, met, form.text.data or "", form.penalty.data, at)
+        met_on = form.met_on.data if form.how.data == "meeting" else None
+        actions.decide(
+            get_actor(), project, form.how.data, met_on, form.text.data or "", form.penalty.data, at
+        )
 
     return handle_project_form(
         project,
         "project.decide_account",
         form,
-        do,
+        save_decision,
         title=_("裁定决算的分歧"),
         states=("settling",),
         template="execution/account_points.html",

@@ -74,14 +74,14 @@ def _create_place(setup: Setup, now: datetime) -> Place:
 def _create_people(place: Place, setup: Setup, now: datetime) -> dict[str, Person]:
     """Create everyone named, once, and return them by normalised name."""
     persons: dict[str, Person] = {}
-    for one in (*setup.members, *map(Member, setup.holders.values())):
-        if bare(one.name) in persons:
+    for member in (*setup.members, *map(Member, setup.holders.values())):
+        if bare(member.name) in persons:
             continue
-        person = people_actions.add_person(CLOCK_ACTOR, one.name, now, in_full=True, phone=one.phone)
-        persons[bare(one.name)] = person
-        if one.household:
+        person = people_actions.add_person(CLOCK_ACTOR, member.name, now, in_full=True, phone=member.phone)
+        persons[bare(member.name)] = person
+        if member.household:
             people_actions.enrol(
-                place.id, None, person.id, households.as_kept(place.id, one.household)[0], now
+                place.id, None, person.id, households.as_kept(place.id, member.household)[0], now
             )
     return persons
 

@@ -62,7 +62,8 @@ class CommunityStep(Form):
         _l("议事规则"),
         [require_choice()],
         choices=lambda: [
-            SelectChoice(code, _(one.label) + _("：") + _(one.description)) for code, one in PRESETS.items()
+            SelectChoice(code, _(option.label) + _("：") + _(option.description))
+            for code, option in PRESETS.items()
         ],
         default="standalone",
         description=_l("独立使用的，由议事会自己推选审批人和复核人；另外两种由街道审批、区里复核。"),
@@ -93,16 +94,16 @@ def _parse_member(line: str) -> Member:
     """Parse "name [phone] [household]". Raises `ValueError` or `CellError` if the line is something else."""
     phone = _PHONE.search(line)
     name, *rest = filter(None, _SEPARATOR.split(_PHONE.sub(",", line, count=1)))
-    household, typed = "".join(rest), ColumnFormat("", typed=True)
+    household, column_format = "".join(rest), ColumnFormat("", typed=True)
     # Without a digit it is probably a second name; with many, a mistyped phone number.
     if household and (
         len(household) > 30 or not re.search(r"\d", household) or re.search(r"\d{7}", household)
     ):
         raise ValueError(line)
     return Member(
-        kinds.NAME.read(name, typed),
-        kinds.PHONE.read(phone[0], typed) if phone else "",
-        kinds.HOUSEHOLD.read(household, typed) if household else "",
+        kinds.NAME.read(name, column_format),
+        kinds.PHONE.read(phone[0], column_format) if phone else "",
+        kinds.HOUSEHOLD.read(household, column_format) if household else "",
     )
 
 

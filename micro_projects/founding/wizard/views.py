@@ -86,7 +86,7 @@ def submit_wizard() -> Any:
 def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) -> str:
     """Render one step of the wizard."""
     form = forms[step - 1]
-    names = [one.name for other in forms[:2] for one in other if one.name not in form]
+    names = [field.name for other in forms[:2] for field in other if field.name not in form]
     return render_template(
         "founding/wizard/step.html",
         step=step,
@@ -105,11 +105,13 @@ def _render_step(forms: Sequence[Form], step: int, extra: Sequence[str] = ()) ->
 def show_duties(place: str) -> str:
     """Show who holds each duty, which need different people, and who takes approvals and appeals."""
     community = places.community(place)
-    held = people.holders(community.path, now(), list(rules.DUTIES))
+    holders = people.holders(community.path, now(), list(rules.DUTIES))
     return render_template(
         "founding/wizard/duties.html",
         place=community,
-        holders={role: "、".join(one.name for one in held if one.role == role) for role in rules.DUTIES},
+        holders={
+            role: "、".join(holder.name for holder in holders if holder.role == role) for role in rules.DUTIES
+        },
         administers=may(get_actor_or_none(), "founding.edit_settings", community.id, community.path),
         rules=rules,
     )
@@ -123,7 +125,7 @@ def edit_settings(place: str) -> Any:
     permit(by, "founding.edit_settings", community.id, community.path)
     form = SettingsForm(obj=community, features=[code for code in FEATURES if community.uses(code)])
 
-    def save(at: datetime) -> None:
+    def save_settings(at: datetime) -> None:
         """Store the settings and the new grids."""
         actions.save_settings(
             by,
@@ -138,7 +140,7 @@ def edit_settings(place: str) -> Any:
 
     return handle_form(
         form,
-        save,
+        save_settings,
         lambda refused: render_template(
             "founding/wizard/settings.html",
             place=community,

@@ -24,7 +24,7 @@ class Checkpoint:
     def __post_init__(self) -> None:
         """Raise `BadNote` if the log checkpoint's origin, extension lines, size or root hash is invalid."""
         lines = (self.origin, *self.extensions)
-        if not all(lines) or any(c < " " for line in lines for c in line):
+        if not all(lines) or any(char < " " for line in lines for char in line):
             raise note.BadNote("the origin and every further line have something in them, and are one line")
         if len(self.origin.encode()) > MOST_ORIGIN:
             raise note.BadNote(f"an origin has at most {MOST_ORIGIN} bytes")

@@ -75,13 +75,13 @@ def verify(line: str, text: str, verifiers: Iterable[Verifier]) -> tuple[Verifie
 
     Raises `BadNote` if it is invalid or the witness is unknown.
     """
-    one = note.parse_signature(line.removesuffix("\n"))
+    parsed = note.parse_signature(line.removesuffix("\n"))
     for verifier in verifiers:
-        if (verifier.name, verifier.key_hash) == (one.name, one.key_hash):
-            if not verifier.verify(text.encode(), one.signature):
-                raise note.BadNote(f"the cosignature of {one.name} is wrong")
-            return verifier, time_of(one)
-    raise note.BadNote(f"{one.name} is no witness of this log")
+        if (verifier.name, verifier.key_hash) == (parsed.name, parsed.key_hash):
+            if not verifier.verify(text.encode(), parsed.signature):
+                raise note.BadNote(f"the cosignature of {parsed.name} is wrong")
+            return verifier, time_of(parsed)
+    raise note.BadNote(f"{parsed.name} is no witness of this log")
 
 
 def time_of(signature: note.Signature) -> int:

@@ -34,13 +34,13 @@ def appended(index: int, leaf: bytes, read: Read) -> list[tuple[int, int, bytes]
 
     `read` must cover the tree of size `index`. The caller stores all the returned nodes.
     """
-    made = [(0, index, leaf)]
+    nodes = [(0, index, leaf)]
     level = 0
     while index & 1:  # a right child completes its parent
         leaf = node_hash(read(level, index - 1), leaf)
         level, index = level + 1, index >> 1
-        made.append((level, index, leaf))
-    return made
+        nodes.append((level, index, leaf))
+    return nodes
 
 
 def root(size: int, read: Read) -> bytes:
@@ -50,12 +50,12 @@ def root(size: int, read: Read) -> bytes:
 
 def peaks(size: int, read: Read) -> list[tuple[int, bytes]]:
     """Return (level, hash) for the complete subtrees that make up a tree of `size` leaves, largest first."""
-    made, start = [], 0
+    subtrees, start = [], 0
     for level in reversed(range(size.bit_length())):
         if size >> level & 1:
-            made.append((level, read(level, start >> level)))
+            subtrees.append((level, read(level, start >> level)))
             start += 1 << level
-    return made
+    return subtrees
 
 
 def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) -> bytes:
@@ -65,12 +65,12 @@ def root_of(leaves: Iterable[bytes], after: Sequence[tuple[int, bytes]] = ()) ->
     """
     edge = list(after)
     for leaf in leaves:
-        level, made = 0, leaf
+        level, digest = 0, leaf
         while edge and edge[-1][0] == level:
-            made = node_hash(edge.pop()[1], made)
+            digest = node_hash(edge.pop()[1], digest)
             level += 1
-        edge.append((level, made))
-    return _folded([made for _, made in edge]) if edge else EMPTY_ROOT
+        edge.append((level, digest))
+    return _folded([digest for _, digest in edge]) if edge else EMPTY_ROOT
 
 
 def inclusion_proof(index: int, size: int, read: Read) -> list[bytes]:
@@ -124,18 +124,18 @@ def verify_inclusion(leaf: bytes, index: int, size: int, proof: Sequence[bytes],
     """
     if not 0 <= index < size or not _hashes(leaf, root_hash, *proof):
         return False
-    node, last, made = index, size - 1, leaf
+    node, last, digest = index, size - 1, leaf
     for sibling in proof:
         if not last:
             return False
         if node & 1 or node == last:
-            made = node_hash(sibling, made)
+            digest = node_hash(sibling, digest)
             while not node & 1 and node:
                 node, last = node >> 1, last >> 1
         else:
-            made = node_hash(made, sibling)
+            digest = node_hash(digest, sibling)
         node, last = node >> 1, last >> 1
-    return last == 0 and made == root_hash
+    return last == 0 and digest == root_hash
 
 
 def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, proof: Sequence[bytes]) -> bool:
@@ -160,18 +160,18 @@ def verify_consistency(old: int, new: int, old_root: bytes, new_root: bytes, pro
 
 def _walk(path: Sequence[bytes], node: int, last: int, old_root: bytes, new_root: bytes) -> bool:
     """Recompute both roots from a consistency proof and return whether they match."""
-    was = now = path[0]
+    old_hash = new_hash = path[0]
     for sibling in path[1:]:
         if not last:
             return False
         if node & 1 or node == last:
-            was, now = node_hash(sibling, was), node_hash(sibling, now)
+            old_hash, new_hash = node_hash(sibling, old_hash), node_hash(sibling, new_hash)
             while not node & 1 and node:
                 node, last = node >> 1, last >> 1
         else:
-            now = node_hash(now, sibling)
+            new_hash = node_hash(new_hash, sibling)
         node, last = node >> 1, last >> 1
-    return last == 0 and was == old_root and now == new_root
+    return last == 0 and old_hash == old_root and new_hash == new_root
 
 
 def _split(size: int) -> int:
@@ -191,10 +191,10 @@ def _over(start: int, end: int, read: Read) -> bytes:
 
 def _folded(peaks: Sequence[bytes]) -> bytes:
     """Combine complete subtree hashes, given left to right, into one root."""
-    made = peaks[-1]
+    digest = peaks[-1]
     for left in reversed(peaks[:-1]):
-        made = node_hash(left, made)
-    return made
+        digest = node_hash(left, digest)
+    return digest
 
 
 def _hashes(*values: bytes) -> bool:

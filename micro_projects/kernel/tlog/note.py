@@ -148,7 +148,7 @@ def sign(text: str, signers: Sequence[Signer]) -> str:
     _check_text(text)
     if not signers:
         raise BadNote("a note needs a signature")
-    lines = [signature_line(s.name, s.key_hash, s.sign(text.encode())) for s in signers]
+    lines = [signature_line(signer.name, signer.key_hash, signer.sign(text.encode())) for signer in signers]
     return text + "\n" + "".join(lines)
 
 
@@ -159,29 +159,29 @@ def open_note(raw: str | bytes, verifiers: Iterable[Verifies]) -> Note:
     Raises `BadNote` if it is malformed, no known key signed it, or a known key's signature is wrong.
     """
     text, signatures = split(raw)
-    known = {(v.name, v.key_hash): v for v in verifiers}
-    by: list[Verifies] = []
-    for one in signatures:
-        verifier = known.get((one.name, one.key_hash))
+    verifiers_by_key = {(key.name, key.key_hash): key for key in verifiers}
+    verified_by: list[Verifies] = []
+    for signature in signatures:
+        verifier = verifiers_by_key.get((signature.name, signature.key_hash))
         if verifier is None:
             continue
-        if verifier in by:
-            raise BadNote(f"two signatures by {one.name}")
-        if not verifier.verify(text.encode(), one.signature):
-            raise BadNote(f"the signature of {one.name} is wrong")
-        by.append(verifier)
-    if not by:
+        if verifier in verified_by:
+            raise BadNote(f"two signatures by {signature.name}")
+        if not verifier.verify(text.encode(), signature.signature):
+            raise BadNote(f"the signature of {signature.name} is wrong")
+        verified_by.append(verifier)
+    if not verified_by:
         raise BadNote("no known key signed it")
-    return Note(text, [v.name for v in by], signatures, by)
+    return Note(text, [key.name for key in verified_by], signatures, verified_by)
 
 
 def split(raw: str | bytes) -> tuple[str, list[Signature]]:
     """Split a note into its text and signatures without verifying them. Raises `BadNote` if it is malformed."""
-    whole = _decoded(raw)
-    at = whole.rfind("\n\n")
-    if at < 0:
+    content = _decoded(raw)
+    separator = content.rfind("\n\n")
+    if separator < 0:
         raise BadNote("there is no empty line before the signatures")
-    text, rest = whole[: at + 1], whole[at + 2 :]
+    text, rest = content[: separator + 1], content[separator + 2 :]
     _check_text(text)
     if not rest.endswith("\n"):
         raise BadNote("the last line has no end")
@@ -222,9 +222,9 @@ def parse_secret(line: str) -> Signer:
 
     Raises `BadNote` if it is malformed or its id does not match.
     """
-    name, shown, data = _key_parts(line.removeprefix(SECRET), ED25519)
+    name, key_id, data = _key_parts(line.removeprefix(SECRET), ED25519)
     signer = Signer(name, data)
-    if not line.startswith(SECRET) or shown != signer.key_hash.hex():
+    if not line.startswith(SECRET) or key_id != signer.key_hash.hex():
         raise BadNote("not a private key of that name")
     return signer
 
@@ -234,8 +234,8 @@ def parse_key_of(line: str, kind: int) -> tuple[str, bytes]:
 
     Raises `BadNote` if it is malformed or its id does not match.
     """
-    name, shown, data = _key_parts(line, kind)
-    if shown != key_hash(name, kind, data).hex():
+    name, key_id, data = _key_parts(line, kind)
+    if key_id != key_hash(name, kind, data).hex():
         raise BadNote("the id is not that of the key")
     return name, data
 
@@ -245,12 +245,12 @@ def _key_parts(line: str, kind: int) -> tuple[str, str, bytes]:
     parts = line.split("+", 2)
     if len(parts) != 3 or len(line) > 2 * MOST_NAME:
         raise BadNote("a key line is name+id+key")
-    name, shown, encoded = parts
+    name, key_id, encoded = parts
     check_name(name)
     data = strict_base64(encoded)
     if len(data) != 1 + KEY_BYTES or data[0] != kind:
         raise BadNote(f"not an Ed25519 key of type {kind:#04x}")
-    return name, shown, data[1:]
+    return name, key_id, data[1:]
 
 
 def key_hash(name: str, kind: int, public: bytes) -> bytes:
@@ -276,7 +276,7 @@ def check_name(name: str) -> None:
     """
     if not name or len(name.encode()) > MOST_NAME:
         raise BadNote(f"a key's name has 1 to {MOST_NAME} bytes")
-    if any(c.isspace() or c == "+" or c < " " for c in name):
+    if any(char.isspace() or char == "+" or char < " " for char in name):
         raise BadNote("a key's name has neither spaces nor a plus")
 
 
@@ -327,7 +327,7 @@ def _check_text(text: str) -> None:
     """Raise `BadNote` unless a note's text ends in a newline, has no control characters and is not too long."""
     if not text.endswith("\n"):
         raise BadNote("the text has no end")
-    if any(c < " " and c != "\n" for c in text):
+    if any(char < " " and char != "\n" for char in text):
         raise BadNote("a control character")
     if len(text.encode(errors="surrogatepass")) > MOST_BYTES:
         raise BadNote(f"longer than {MOST_BYTES} bytes")

@@ -57,18 +57,18 @@ def path(level: int, index: int, width: int = WIDTH) -> str:
     groups = [f"{index % 1000:03d}"]
     while index := index // 1000:
         groups.append(f"x{index % 1000:03d}")
-    where = "entries" if level == ENTRIES else str(level)
+    level_name = "entries" if level == ENTRIES else str(level)
     partial = "" if width == WIDTH else f".p/{width}"
-    return f"tile/{where}/{'/'.join(reversed(groups))}{partial}"
+    return f"tile/{level_name}/{'/'.join(reversed(groups))}{partial}"
 
 
 def parse_path(written: str) -> Tile:
     """Parse a tile path. Raises `BadTile` unless it is in canonical form."""
-    found = _PATH.fullmatch(written) if len(written) < 128 else None
-    if found is None:
+    match = _PATH.fullmatch(written) if len(written) < 128 else None
+    if match is None:
         raise BadTile("not the path of a tile")
-    where, digits, width = found.groups()
-    level = ENTRIES if where == "entries" else int(where)
+    level_name, digits, width = match.groups()
+    level = ENTRIES if level_name == "entries" else int(level_name)
     tile = Tile(level, int(digits.replace("x", "").replace("/", "")), int(width) if width else WIDTH)
     if tile.index > LARGEST or level > TOP or tile.path != written:
         raise BadTile("not the path of a tile")
@@ -79,8 +79,8 @@ def width(level: int, index: int, size: int) -> int:
     """Return how many hashes or entries a transparency log tile has when the log has `size` entries, from 0
     (absent) to 256 (full).
     """
-    there = size >> (max(level, 0) * HEIGHT)
-    return max(0, min(WIDTH, there - index * WIDTH))
+    item_count = size >> (max(level, 0) * HEIGHT)
+    return max(0, min(WIDTH, item_count - index * WIDTH))
 
 
 def within(tile: Tile, size: int) -> bool:
@@ -91,10 +91,10 @@ def within(tile: Tile, size: int) -> bool:
 def all_tiles(size: int) -> Iterator[Tile]:
     """Yield every hash tile of a log of `size` entries, level by level from the leaves."""
     for level in range(TOP + 1):
-        there = size >> (level * HEIGHT)
-        if not there:
+        item_count = size >> (level * HEIGHT)
+        if not item_count:
             return
-        yield from _row(level, there)
+        yield from _row(level, item_count)
 
 
 def all_paths(size: int) -> Iterator[str]:
@@ -112,24 +112,24 @@ def bundle(entries: Iterable[bytes]) -> bytes:
 
     Raises `BadTile` if one is too long.
     """
-    made = bytearray()
+    data = bytearray()
     for entry in entries:
         if len(entry) > MOST_ENTRY:
             raise BadTile(f"an entry of {len(entry)} bytes; at most {MOST_ENTRY}")
-        made += len(entry).to_bytes(2, "big") + entry
-    return bytes(made)
+        data += len(entry).to_bytes(2, "big") + entry
+    return bytes(data)
 
 
 def parse_bundle(data: bytes) -> list[bytes]:
     """Split a bundle into its 1 to 256 entries. Raises `BadTile` if it is malformed."""
     entries: list[bytes] = []
-    at = 0
-    while at < len(data):
-        end = at + 2 + int.from_bytes(data[at : at + 2], "big")
-        if len(data) < at + 2 or end > len(data):
+    offset = 0
+    while offset < len(data):
+        end = offset + 2 + int.from_bytes(data[offset : offset + 2], "big")
+        if len(data) < offset + 2 or end > len(data):
             raise BadTile("the bundle ends within an entry")
-        entries.append(data[at + 2 : end])
-        at = end
+        entries.append(data[offset + 2 : end])
+        offset = end
     if not 1 <= len(entries) <= WIDTH:
         raise BadTile(f"a bundle of {len(entries)} entries; 1 to {WIDTH}")
     return entries
@@ -143,11 +143,11 @@ def hashes(data: bytes) -> Sequence[bytes]:
     return [data[n * 32 : n * 32 + 32] for n in range(count)]
 
 
-def _row(level: int, there: int) -> Iterator[Tile]:
-    """Yield the transparency log tiles of one level that has `there` items, 256 per tile and the last possibly
+def _row(level: int, item_count: int) -> Iterator[Tile]:
+    """Yield the transparency log tiles of one level that has `item_count` items, 256 per tile and the last possibly
     partial.
     """
-    full, rest = divmod(there, WIDTH)
+    full, rest = divmod(item_count, WIDTH)
     yield from (Tile(level, index) for index in range(full))
     if rest:
         yield Tile(level, full, rest)

@@ -42,8 +42,8 @@ def draft(
     """
     permit(by, "partner.draft", place.id, place.path)
     today = now.astimezone(ZONE).date()
-    fits = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM
-    require(fits, rules.WRONG_TERM)
+    is_valid_term = today < until_on and from_on < until_on and until_on - from_on <= rules.LONGEST_TERM
+    require(is_valid_term, rules.WRONG_TERM)
     account = require_found(people.account(login), NO_SUCH_LOGIN)
     pii.require_no_personal_numbers(name, terms)
     subject = journal.new_subject("partner", queries.next_code("partner", place, "P"), place.id, place.path)
@@ -84,7 +84,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
         _hand_on(earlier)
     notifications.about_partner([partner.drafted_by], notifications.SIGNED, partner, now)
     place = db.session.get_one(Place, partner.place_id)
-    words = build_message(
+    message = build_message(
         SIGNED,
         name=partner.name,
         place=place.name,
@@ -99,7 +99,7 @@ def sign(by: Actor, partner: Partner, now: datetime) -> None:
         "from_on": partner.from_on.isoformat(),
         "until_on": partner.until_on.isoformat(),
     }
-    disclose_about(partner, "partner.signed", words, now, facts)
+    disclose_about(partner, "partner.signed", message, now, facts)
 
 
 def decline(by: Actor, partner: Partner, now: datetime) -> None:
@@ -140,10 +140,10 @@ def _hand_on(partner: Partner) -> None:
         return
     for need in queries.taken_by(partner.id):
         need.partner_id = renewal.id
-    again = {one.text for one in queries.offers_of(renewal.id)}
-    for one in queries.offers_of(partner.id):
-        if one.text not in again:
-            one.partner_id = renewal.id
+    renewed_texts = {partner_offer.text for partner_offer in queries.offers_of(renewal.id)}
+    for partner_offer in queries.offers_of(partner.id):
+        if partner_offer.text not in renewed_texts:
+            partner_offer.partner_id = renewal.id
     db.session.flush()
 
 
@@ -157,8 +157,8 @@ def _over(by: Actor, partner: Partner, reason: str, now: datetime) -> None:
         need_actions.put_back(by, need, "leave", "", now)
     notifications.about_partner([partner.person_id, partner.drafted_by], notifications.ENDED, partner, now)
     facts = {"partner": partner.code, "organisation": partner.name, "reason": reason or None}
-    words = build_message(ENDED, name=partner.name, partner=partner.code)
-    disclose_about(partner, "partner.ended", words, now, facts)
+    message = build_message(ENDED, name=partner.name, partner=partner.code)
+    disclose_about(partner, "partner.ended", message, now, facts)
 
 
 def offer(by: Actor, partner: Partner, category: str, text: str, now: datetime) -> PartnerOffer:
@@ -183,6 +183,6 @@ def withdraw_offer(by: Actor, partner: Partner, offer_id: int, now: datetime) ->
     permit(by, "partner.offer", partner.place_id, partner.path)
     require(by.id == partner.person_id, rules.NOT_THE_PARTNER)
     row = db.session.get(PartnerOffer, offer_id)
-    mine = row is not None and row.partner_id == partner.id and row.withdrawn_at is None
-    require_found(row if mine else None, rules.NO_OFFER).withdrawn_at = now
+    is_own = row is not None and row.partner_id == partner.id and row.withdrawn_at is None
+    require_found(row if is_own else None, rules.NO_OFFER).withdrawn_at = now
     journal.write_audit_entry(by, "partner.withdraw_offer", partner.ref, now, offer=offer_id)

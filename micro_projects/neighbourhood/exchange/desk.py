@@ -31,13 +31,13 @@ LINES = {
 
 def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
     """Build the queries for the actor's exchange tasks; each selects kind, code, title and deadline."""
-    whenever_asked = bindparam("proposing_at", callable_=now, type_=Need.due_at.type)
+    current_time = bindparam("proposing_at", callable_=now, type_=Need.due_at.type)
     proposable = and_(
         Need.state == "unclaimed",
-        SubjectRow.place_id.in_([one.place_id for one in actor.rolls]),
-        time_to_propose(SubjectRow.place_id, whenever_asked),
+        SubjectRow.place_id.in_([roll.place_id for roll in actor.rolls]),
+        time_to_propose(SubjectRow.place_id, current_time),
     )
-    mine = or_(
+    is_assigned = or_(
         and_(or_(Need.state == "done", proposable), Need.person_id == actor.id),
         and_(Need.state == "taken", Partner.person_id == actor.id),
         and_(Need.state == "registered", in_or_below(SubjectRow.path, actor.paths(*STAFF))),
@@ -50,5 +50,5 @@ def waits(actor: Actor) -> list[Select[*tuple[Any, ...]]]:
         select(Need.state, SubjectRow.code, title, Need.due_at)
         .join(SubjectRow, SubjectRow.id == Need.id)
         .outerjoin(Partner, Partner.id == Need.partner_id)
-        .where(mine),
+        .where(is_assigned),
     ]

@@ -19,7 +19,7 @@ from micro_projects.web.forms import Form, at_most, require_choice, required
 
 def _categories() -> list[SelectChoice]:
     """Return the exchange categories as translated form choices."""
-    return [SelectChoice(key, _l(word)) for key, word in rules.CATEGORIES.items()]
+    return [SelectChoice(key, _l(label)) for key, label in rules.CATEGORIES.items()]
 
 
 class Agreement(Form):
@@ -85,7 +85,8 @@ class Listing(Form):
         self.offer.choices = [
             SelectChoice(0, _("还没有，等单位认领")),
             *(
-                SelectChoice(one.offer.id, f"{one.partner.name}：{one.offer.text}") for one in offers
+                SelectChoice(option.offer.id, f"{option.partner.name}：{option.offer.text}")
+                for option in offers
             ),  # zh only
         ]
 

@@ -16,13 +16,16 @@ from micro_projects.neighbourhood.exchange.models import Need, Partner
 def partners(ids: Sequence[int]) -> dict[int, Described]:
     """Return a label and URL for each partner agreement, by id."""
     rows = db.session.scalars(select(Partner).where(Partner.id.in_(ids)))
-    return {p.id: Described(_("%(name)s的共建协议", name=p.name), f"/partners/{p.code}") for p in rows}
+    return {
+        partner.id: Described(_("%(name)s的共建协议", name=partner.name), f"/partners/{partner.code}")
+        for partner in rows
+    }
 
 
 def needs(ids: Sequence[int]) -> dict[int, Described]:
     """Return a label and URL for each need, by id. The label shows only the code, as the text is private."""
     rows = db.session.scalars(select(Need).where(Need.id.in_(ids)))
-    return {n.id: Described(_("邻里需求%(code)s", code=n.code), f"/needs/{n.code}") for n in rows}
+    return {need.id: Described(_("邻里需求%(code)s", code=need.code), f"/needs/{need.code}") for need in rows}
 
 
 BINDINGS = (

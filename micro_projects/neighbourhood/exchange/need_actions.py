@@ -69,11 +69,11 @@ def register(
     return need
 
 
-def _sealed(person: int, text: str) -> bytes | None:
-    """Encrypt the text of a resident's need with the key of the person with id `person`; return None if they have
+def _sealed(person_id: int, text: str) -> bytes | None:
+    """Encrypt the text of a resident's need with the key of the person with id `person_id`; return None if they have
     no key.
     """
-    key = people.key_of(person)
+    key = people.key_of(person_id)
     return people.vault().seal(key, WORDS, text) if key else None
 
 
@@ -83,14 +83,16 @@ def list_(by: Actor, need: Need, title: str, category: str, offer_id: int | None
     require(category in rules.CATEGORIES, rules.NO_CATEGORY)
     require(clean_line(title), rules.SAYS_NOTHING)
     pii.require_no_personal_numbers(title)
-    fits = require_found(queries.offer(need.place_id, offer_id, now), rules.NO_OFFER) if offer_id else None
+    matched_offer = (
+        require_found(queries.offer(need.place_id, offer_id, now), rules.NO_OFFER) if offer_id else None
+    )
     NEED.target(need.state, "list")
     need.title, need.category = clean_line(title)[: rules.LONGEST_TITLE], category
-    need.offer_id = fits.offer.id if fits else None
+    need.offer_id = matched_offer.offer.id if matched_offer else None
     _step(by, need, "list", now, now + rules.TO_TAKE)
     notifications.about([need.person_id], notifications.LISTED, need, now)
-    if fits:
-        notifications.about([fits.partner.person_id], notifications.FITS, need, now)
+    if matched_offer:
+        notifications.about([matched_offer.partner.person_id], notifications.FITS, need, now)
 
 
 def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
@@ -104,7 +106,7 @@ def decline(by: Actor, need: Need, reason: str, now: datetime) -> None:
 def withdraw(by: Actor, need: Need, now: datetime) -> None:
     """Withdraw a need, as its resident or a worker on their behalf."""
     permit(by, "need.withdraw", need.place_id, need.path)
-    _step(by, need, "withdraw", now, None, behalf=_speaks_for(by, need))
+    _step(by, need, "withdraw", now, None, on_behalf_of=_speaks_for(by, need))
 
 
 def take(by: Actor, need: Need, now: datetime) -> None:
@@ -134,7 +136,7 @@ def put_back(by: Actor, need: Need, turn: str, reason: str, now: datetime) -> No
     ended).
     """
     until = whole_days(now, rules.TO_TAKE) if turn == "leave" else now + rules.TO_TAKE
-    _step(by, need, "give_up", now, until, turn=turn, text=reason)
+    _step(by, need, "give_up", now, until, history_act=turn, text=reason)
     need.partner_id = None
     db.session.flush()
     notifications.about([need.person_id], notifications.BACK, need, now)
@@ -153,18 +155,18 @@ def finish(by: Actor, need: Need, text: str, now: datetime) -> None:
 def confirm(by: Actor, need: Need, rating: int, now: datetime) -> None:
     """Confirm that a need was met and store the resident's rating."""
     permit(by, "need.reply", need.place_id, need.path)
-    behalf = _speaks_for(by, need)
+    on_behalf_of = _speaks_for(by, need)
     require(rating in rules.RATINGS, rules.SAYS_NOTHING)
     NEED.target(need.state, "confirm")
     need.rating = rating
-    _step(by, need, "confirm", now, None, behalf=behalf)
+    _step(by, need, "confirm", now, None, on_behalf_of=on_behalf_of)
 
 
 def deny(by: Actor, need: Need, now: datetime) -> None:
     """Record that the resident denies completion, relist the need and notify the partner."""
     permit(by, "need.reply", need.place_id, need.path)
-    behalf, partner = _speaks_for(by, need), need.partner_id
-    _step(by, need, "deny", now, now + rules.TO_TAKE, behalf=behalf)
+    on_behalf_of, partner = _speaks_for(by, need), need.partner_id
+    _step(by, need, "deny", now, now + rules.TO_TAKE, on_behalf_of=on_behalf_of)
     need.partner_id = None
     db.session.flush()
     notifications.about([db.session.get_one(Partner, partner).person_id], notifications.NOT_DONE, need, now)
@@ -173,25 +175,25 @@ def deny(by: Actor, need: Need, now: datetime) -> None:
 def propose(by: Actor, need: Need, now: datetime) -> Proposal:
     """Create and return a draft proposal from an unclaimed need. Raises `Refused` outside the proposal period."""
     permit(by, "need.propose", need.place_id, need.path)
-    behalf = _speaks_for(by, need)
+    on_behalf_of = _speaks_for(by, need)
     NEED.target(need.state, "propose")
     cycle = require_found(cycles.asking(need.place_id, now), rules.NO_CYCLE)
     proposal_actions.require_opened(cycle)
     entry = require_found(entry_of(need.person_id, need.place_id), rules.LEFT_THE_ROLL)
-    made = proposal_actions.draft(by, cycle, _text(need), now, entry=entry if behalf else None)
-    need.proposal_id = made.id
-    _step(by, need, "propose", now, None, behalf=behalf)
-    return made
+    proposal = proposal_actions.draft(by, cycle, _text(need), now, entry=entry if on_behalf_of else None)
+    need.proposal_id = proposal.id
+    _step(by, need, "propose", now, None, on_behalf_of=on_behalf_of)
+    return proposal
 
 
 def _text(need: Need) -> Text:
     """Build a proposal's initial text from the need's title, text and history."""
-    course = [
+    history = [
         f"{turn.at.astimezone(ZONE).date().isoformat()} {rules.TURNS[turn.act]}"
         + (f"：{turn.text}" if turn.text else "")
         for turn in queries.turns(need.id)
     ]
-    problem = "\n".join([queries.words(need), "", f"邻里互助 {need.code}", *course])  # zh only
+    problem = "\n".join([queries.words(need), "", f"邻里互助 {need.code}", *history])  # zh only
     return Text(need.title, problem, "", "", "", "", ZERO)
 
 
@@ -206,8 +208,8 @@ def keep_time(by: Actor, need: Need, now: datetime) -> None:
         _unseen(by, need, now)
     elif need.state == "listed":
         _step(by, need, "expire", now, None)
-        told = notifications.STAYS if queries.why_no_proposal(need, now) else notifications.UNCLAIMED
-        notifications.about([need.person_id], told, need, now)
+        template = notifications.STAYS if queries.why_no_proposal(need, now) else notifications.UNCLAIMED
+        notifications.about([need.person_id], template, need, now)
     elif need.state == "taken":
         put_back(by, need, "late", "", now)
     else:
@@ -219,8 +221,8 @@ def _unseen(by: Actor, need: Need, now: datetime) -> None:
     _note(need, "overdue", now)
     need.due_at = None
     journal.write_audit_entry(by, "need.overdue", need.ref, now)
-    told = [one.person_id for one in people.holders(need.path, now, ["committee"])]
-    notifications.about(told, notifications.UNSEEN, need, now)
+    recipients = [holder.person_id for holder in people.holders(need.path, now, ["committee"])]
+    notifications.about(recipients, notifications.UNSEEN, need, now)
 
 
 # Helpers
@@ -252,21 +254,21 @@ def _step(
     now: datetime,
     due_at: datetime | None,
     *,
-    turn: str = "",
+    history_act: str = "",
     text: str = "",
-    behalf: int | None = None,
+    on_behalf_of: int | None = None,
 ) -> None:
     """Apply state transition `act` to a resident's need, set its next deadline and add a history entry.
 
-    `turn` overrides the entry's kind; `behalf` is the id of the resident a worker acts for.
+    `history_act` overrides the entry's kind; `on_behalf_of` is the id of the resident a worker acts for.
     """
-    apply_transition(need, NEED, act, by=by, at=now, on_behalf_of=behalf)
+    apply_transition(need, NEED, act, by=by, at=now, on_behalf_of=on_behalf_of)
     need.due_at = due_at
-    _note(need, turn or act, now, text)
+    _note(need, history_act or act, now, text)
 
 
 def _note(need: Need, act: str, now: datetime, text: str = "") -> None:
     """Append an entry to the need's history."""
-    turn = NeedTurn(need_id=need.id, act=act, partner_id=need.partner_id, text=text, at=now)
-    db.session.add(turn)
+    entry = NeedTurn(need_id=need.id, act=act, partner_id=need.partner_id, text=text, at=now)
+    db.session.add(entry)
     db.session.flush()

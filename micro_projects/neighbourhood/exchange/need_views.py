@@ -48,17 +48,17 @@ def register_need_post(place: str) -> Any:
     """Register a need for the current user, or for the resident being assisted at the counter."""
     community, form = places.community(place), forms.Register()
 
-    def do(at: datetime) -> Need:
+    def register(at: datetime) -> Need:
         """Register the need inside the write transaction."""
-        known = still_helped(form.resident.data)
-        entry = known.entry if known else None
+        resident = still_helped(form.resident.data)
+        entry = resident.entry if resident else None
         return need_actions.register(
             get_actor(), community, form.category.data, form.text.data, at, resident=entry
         )
 
     return handle_form(
         form,
-        do,
+        register,
         lambda refused: _register_page(community, form, refused),
         lambda need: url_for("neighbourhood.need", code=need.code),
         within=begin_create,
@@ -72,88 +72,92 @@ def need(code: str) -> Any:
     return _page(code)
 
 
-def _page(code: str, refused: Refused | None = None, **sent: Any) -> str:
+def _page(code: str, refused: Refused | None = None, **submitted_forms: Any) -> str:
     """Render the page of a resident's need with the forms available to the viewer; `sent` holds a rejected form by
     name. Raises `Refused` (404) if they may not see it.
     """
-    row, who = queries.need(code), get_actor_or_none()
+    row, actor = queries.need(code), get_actor_or_none()
     taker = db.session.get(Partner, row.partner_id) if row.partner_id else None
-    own = who is not None and who.person_id == row.person_id
-    staff = may(who, "need.list", row.place_id, row.path)
-    does = who is not None and taker is not None and taker.person_id == who.person_id
-    require(row.state in rules.PUBLIC or own or staff, rules.NO_NEED)
-    helps = staff and not does and may(who, "need.help", row.place_id, row.path)
-    waits = row.state in ("listed", "unclaimed")
-    unclaimed = row.state == "unclaimed" and (own or helps)
-    course = queries.turns(row.id)
-    record_version(_times_done(course))
+    is_owner = actor is not None and actor.person_id == row.person_id
+    is_staff = may(actor, "need.list", row.place_id, row.path)
+    is_taker = actor is not None and taker is not None and taker.person_id == actor.person_id
+    require(row.state in rules.PUBLIC or is_owner or is_staff, rules.NO_NEED)
+    is_assisting = is_staff and not is_taker and may(actor, "need.help", row.place_id, row.path)
+    is_claimable = row.state in ("listed", "unclaimed")
+    unclaimed = row.state == "unclaimed" and (is_owner or is_assisting)
+    history = queries.turns(row.id)
+    record_version(_times_done(history))
     return render_template(
         "neighbourhood/exchange/need.html",
         need=row,
         place=db.session.get_one(Place, row.place_id),
         taker=taker,
-        own=own,
-        helps=helps,
-        words=queries.words(row) if own or staff or (does and row.state == "taken") else "",
-        course=course,
-        proposal=_proposal(row, inside=own or (who is not None and is_worker(who, row.path))),
+        own=is_owner,
+        helps=is_assisting,
+        words=queries.words(row) if is_owner or is_staff or (is_taker and row.state == "taken") else "",
+        course=history,
+        proposal=_proposal(row, can_see_draft=is_owner or (actor is not None and is_worker(actor, row.path))),
         rules=rules,
         extra=format_refusal_lines(refused),
-        told=next(iter(sent), ""),
-        forms=_forms(row, sent, staff=staff, does=does, replies=own or helps),
-        takers=queries.takers(who.id, row, now()) if who and waits and not own else (),
+        told=next(iter(submitted_forms), ""),
+        forms=_forms(
+            row, submitted_forms, is_staff=is_staff, is_taker=is_taker, can_reply=is_owner or is_assisting
+        ),
+        takers=queries.takers(actor.id, row, now()) if actor and is_claimable and not is_owner else (),
         unclaimed=unclaimed,
         no_proposal=queries.why_no_proposal(row, now()) if unclaimed else None,
     )
 
 
-def _times_done(course: Sequence[NeedTurn]) -> int:
+def _times_done(history: Sequence[NeedTurn]) -> int:
     """Count how often the need was reported as done; used as its version for optimistic locking."""
-    return sum(turn.act == "finish" for turn in course)
+    return sum(turn.act == "finish" for turn in history)
 
 
-def _proposal(row: Need, *, inside: bool) -> Proposal | None:
+def _proposal(row: Need, *, can_see_draft: bool) -> Proposal | None:
     """Return the proposal made from a resident's need, or None.
 
-    An unsubmitted draft is returned only if `inside` is true (the viewer is that resident or a worker).
+    An unsubmitted draft is returned only if `can_see_draft` is true (the viewer is that resident or a worker).
     """
-    made = db.session.get(Proposal, row.proposal_id) if row.proposal_id else None
-    return made if made is not None and (inside or made.number is not None) else None
+    proposal = db.session.get(Proposal, row.proposal_id) if row.proposal_id else None
+    return proposal if proposal is not None and (can_see_draft or proposal.number is not None) else None
 
 
-def _forms(row: Need, sent: dict[str, Any], *, staff: bool, does: bool, replies: bool) -> dict[str, Any]:
-    """Return the forms the viewer can use on a resident's need, by name, reusing a submitted form from `sent`.
+def _forms(
+    row: Need, submitted_forms: dict[str, Any], *, is_staff: bool, is_taker: bool, can_reply: bool
+) -> dict[str, Any]:
+    """Return the forms the viewer can use on a resident's need, by name, reusing a submitted form from `submitted_forms`.
 
-    The flags say whether the viewer is staff, represents the claiming partner (`does`) or may confirm completion
-    (`replies`).
+    The flags say whether the viewer is staff, represents the claiming partner (`is_taker`) or may confirm completion
+    (`can_reply`).
     """
-    open_: dict[str, Callable[[], Any]] = {}
-    if row.state == "registered" and staff:
-        open_["listing"] = lambda: _listing(row, category=row.category)
-        open_["declining"] = forms.Why
-    if row.state == "taken" and does:
-        open_["finishing"] = forms.Done
-        open_["giving_up"] = lambda: forms.Why(public=True)
-    if row.state == "done" and replies:
-        open_["rating"] = forms.Rating
-    return {name: sent.get(name) or make() for name, make in open_.items()}
+    factories: dict[str, Callable[[], Any]] = {}
+    if row.state == "registered" and is_staff:
+        factories["listing"] = lambda: _listing(row, category=row.category)
+        factories["declining"] = forms.Why
+    if row.state == "taken" and is_taker:
+        factories["finishing"] = forms.Done
+        factories["giving_up"] = lambda: forms.Why(public=True)
+    if row.state == "done" and can_reply:
+        factories["rating"] = forms.Rating
+    return {name: submitted_forms.get(name) or make() for name, make in factories.items()}
 
 
-def _listing(row: Need, **given: Any) -> forms.Listing:
+def _listing(row: Need, **defaults: Any) -> forms.Listing:
     """Build the listing form with the community's current offers as choices."""
-    return forms.Listing(offers=queries.offers(row.place_id, now()), **given)
+    return forms.Listing(offers=queries.offers(row.place_id, now()), **defaults)
 
 
-def _step(code: str, do: Callable[[Need, datetime], Any], form: Any = None, name: str = "") -> Any:
-    """Run `do` on the resident's need with this code in a write transaction, then redirect to its page.
+def _step(code: str, action: Callable[[Need, datetime], Any], form: Any = None, name: str = "") -> Any:
+    """Run `action` on the resident's need with this code in a write transaction, then redirect to its page.
 
     On error, re-render the page with `form` under `name`.
     """
-    sent = {name: form} if name else {}
+    submitted_forms = {name: form} if name else {}
     return handle_form(
         form,
-        lambda at: do(queries.need(code), at),
-        lambda refused: _page(code, refused, **sent),
+        lambda at: action(queries.need(code), at),
+        lambda refused: _page(code, refused, **submitted_forms),
         url_for("neighbourhood.need", code=code),
     )
 
@@ -164,11 +168,11 @@ def list_need(code: str) -> Any:
     """Publish a need on the service list."""
     form = _listing(queries.need(code))
 
-    def do(row: Need, at: datetime) -> None:
+    def publish_need(row: Need, at: datetime) -> None:
         """List the need with the submitted title, category and offer."""
         need_actions.list_(get_actor(), row, form.title.data, form.category.data, form.offer.data or None, at)
 
-    return _step(code, do, form, "listing")
+    return _step(code, publish_need, form, "listing")
 
 
 @bp.post("/needs/<code>/decline")
@@ -222,7 +226,7 @@ def reply_need(code: str) -> Any:
     """Confirm and rate a completed need, or deny its completion."""
     form = forms.Rating()
 
-    def do(row: Need, at: datetime) -> None:
+    def save_reply(row: Need, at: datetime) -> None:
         """Confirm or deny completion, unless the need changed since the page was loaded."""
         require_unchanged(_times_done(queries.turns(row.id)))
         rating = int(form.done.data)
@@ -231,7 +235,7 @@ def reply_need(code: str) -> Any:
         else:
             need_actions.deny(get_actor(), row, at)
 
-    return _step(code, do, form, "rating")
+    return _step(code, save_reply, form, "rating")
 
 
 @bp.post("/needs/<code>/propose")
@@ -242,5 +246,5 @@ def propose_need(code: str) -> Any:
         None,
         lambda at: need_actions.propose(get_actor(), queries.need(code), at),
         lambda refused: _page(code, refused),
-        lambda made: url_for("proposals.edit", code=made.code),
+        lambda proposal: url_for("proposals.edit", code=proposal.code),
     )

@@ -50,9 +50,9 @@ def need(code: str) -> Need:
     return row
 
 
-def _runs(on: date) -> ColumnElement[bool]:
+def _runs(day: date) -> ColumnElement[bool]:
     """Build the SQL condition that a partner organisation's agreement is in force on the given day."""
-    return and_(Partner.state == "in_force", Partner.from_on <= on, Partner.until_on > on)
+    return and_(Partner.state == "in_force", Partner.from_on <= day, Partner.until_on > day)
 
 
 def _of_person(person_id: int, place_id: int) -> Select[Partner]:
@@ -72,13 +72,13 @@ def takers(person_id: int, need: Need, now: datetime) -> Sequence[Partner]:
         offering.id == PartnerOffer.partner_id,
         offering.name == Partner.name,
     )
-    of_its_kind = exists().where(
+    offers_category = exists().where(
         PartnerOffer.partner_id == Partner.id,
         PartnerOffer.category == need.category,
         PartnerOffer.withdrawn_at.is_(None),
     )
     query = _of_person(person_id, need.place_id).where(_runs(_day(now)))
-    return db.session.scalars(query.order_by(matched.desc(), of_its_kind.desc(), Partner.id)).all()
+    return db.session.scalars(query.order_by(matched.desc(), offers_category.desc(), Partner.id)).all()
 
 
 def renewal_of(partner: Partner) -> Partner | None:
@@ -95,7 +95,9 @@ def renewal_of(partner: Partner) -> Partner | None:
 def ended_before(partner: Partner) -> list[Partner]:
     """Return the ended agreements that this one renews."""
     query = _of_person(partner.person_id, partner.place_id).where(Partner.ended_at.is_not(None))
-    return [one for one in db.session.scalars(query.order_by(Partner.id)) if _goes_on(one, partner)]
+    return [
+        earlier for earlier in db.session.scalars(query.order_by(Partner.id)) if _goes_on(earlier, partner)
+    ]
 
 
 class Offered(NamedTuple):
@@ -167,7 +169,7 @@ def _select_partners(place_id: int) -> Select[*tuple[Any, ...]]:
 def organisations(standings: Sequence[Standing]) -> list[Standing]:
     """Merge each agreement with its renewals, returning one entry per organisation with summed counts."""
     return [
-        Standing(_current(terms), sum(one.done for one in terms), sum(one.pleased for one in terms))
+        Standing(_current(terms), sum(term.done for term in terms), sum(term.pleased for term in terms))
         for terms in _renewed(standings)
     ]
 
@@ -184,19 +186,21 @@ def turns_for(standings: Sequence[Standing]) -> list[rules.Turn]:
     ]
 
 
-def _renewed(standings: Sequence[Standing]) -> list[list[Standing]]:
+def _renewed(partner_stats: Sequence[Standing]) -> list[list[Standing]]:
     """Group agreements into chains of a first agreement and its renewals."""
-    found_: list[list[Standing]] = []
+    chains: list[list[Standing]] = []
     by_name: dict[str, list[list[Standing]]] = {}
-    for one in standings:
-        named = by_name.setdefault(one.partner.name, [])
-        before = (terms for terms in named if any(_goes_on(term.partner, one.partner) for term in terms))
-        if terms := next(before, None):
-            terms.append(one)
+    for stats in partner_stats:
+        same_name = by_name.setdefault(stats.partner.name, [])
+        matching_chains = (
+            terms for terms in same_name if any(_goes_on(term.partner, stats.partner) for term in terms)
+        )
+        if terms := next(matching_chains, None):
+            terms.append(stats)
         else:
-            named.append([one])
-            found_.append(named[-1])
-    return found_
+            same_name.append([stats])
+            chains.append(same_name[-1])
+    return chains
 
 
 def _goes_on(earlier: Partner, later: Partner) -> bool:
@@ -212,8 +216,10 @@ def _over_on(partner: Partner) -> date:
 
 def _current(terms: Sequence[Standing]) -> Partner:
     """Return the first agreement in a renewal chain that has not ended, or else the one that ended last."""
-    every = [one.partner for one in terms]
-    return next((one for one in every if one.ended_at is None), max(every, key=_over_on))
+    agreements = [term.partner for term in terms]
+    return next(
+        (agreement for agreement in agreements if agreement.ended_at is None), max(agreements, key=_over_on)
+    )
 
 
 def _day(at: datetime) -> date:

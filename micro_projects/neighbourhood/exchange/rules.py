@@ -202,11 +202,13 @@ def deputy(partners: Sequence[Turn], today: date) -> str:
     has left is skipped.
     """
     half = half_of(today)
-    there = [
-        one
-        for one in partners
-        if one.signed_on < half.begins and (one.ended_on is None or one.ended_on >= half.begins)
+    eligible = [
+        partner
+        for partner in partners
+        if partner.signed_on < half.begins and (partner.ended_on is None or partner.ended_on >= half.begins)
     ] or list(partners)
     first = half.year * 2 + half.second
-    order = [there[(first + n) % len(there)] for n in range(len(there))]
-    return next((one.name for one in order if one.ended_on is None or one.ended_on > today), "")
+    order = [eligible[(first + offset) % len(eligible)] for offset in range(len(eligible))]
+    return next(
+        (partner.name for partner in order if partner.ended_on is None or partner.ended_on > today), ""
+    )

@@ -31,43 +31,43 @@ OVER = ("confirmed", "silent", "proposed")
 @allow("exchange.read")
 def exchange(place: str) -> Any:
     """Show a community's exchange: offers, listed needs, partners and the half-yearly assembly."""
-    community, part, at = places.community(place), request.args.get("show", ""), now()
-    states = OVER if part == "over" else rules.OPEN
+    community, tab, at = places.community(place), request.args.get("show", ""), now()
+    states = OVER if tab == "over" else rules.OPEN
     rows = queries.needs(community.id, states, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.need.id)
-    here = url_for("neighbourhood.exchange", place=place)
-    standings, who = queries.partners(community.id), get_actor_or_none()
-    topic, deputy = _assembly(standings, at)
-    listed = who is not None and who.roll_entry(community.id) is not None
+    page_url = url_for("neighbourhood.exchange", place=place)
+    partner_stats, actor = queries.partners(community.id), get_actor_or_none()
+    topic, deputy = _assembly(partner_stats, at)
+    is_on_roll = actor is not None and actor.roll_entry(community.id) is not None
     return render_template(
         "neighbourhood/exchange/exchange.html",
         place=community,
         page=page,
-        part=part,
-        here=here,
-        next_url=f"{here}?show={part}&after={page.next_key}" if page.next_key else "",
+        part=tab,
+        here=page_url,
+        next_url=f"{page_url}?show={tab}&after={page.next_key}" if page.next_key else "",
         offers=queries.offers(community.id, at),
-        partners=queries.organisations(standings),
+        partners=queries.organisations(partner_stats),
         counts=queries.counts(community.id),
         rules=rules,
         deputy=deputy,
         topic=topic,
         topics=f"{topic}\n轮值副主席：{deputy}" if deputy else topic,  # zh only
-        session=queries.assembly(community.id, topic) if standings else None,
-        may_convene=bool(standings) and may(who, "session.convene", community.id, community.path),
-        helps=not listed and may(who, "need.help", community.id, community.path),
-        may_draft=may(who, "partner.draft", community.id, community.path),
+        session=queries.assembly(community.id, topic) if partner_stats else None,
+        may_convene=bool(partner_stats) and may(actor, "session.convene", community.id, community.path),
+        helps=not is_on_roll and may(actor, "need.help", community.id, community.path),
+        may_draft=may(actor, "partner.draft", community.id, community.path),
     )
 
 
-def _assembly(standings: list[queries.Standing], at: datetime) -> tuple[str, str]:
+def _assembly(partner_stats: list[queries.Standing], at: datetime) -> tuple[str, str]:
     """Return the agenda topic of this half-year's meeting of partner organisations, and the name of the one that is
     its deputy chair.
     """
     today = at.astimezone(ZONE).date()
     half = rules.half_of(today)
     topic = f"大邻里联盟{half.year}年{'下' if half.second else '上'}半年会议"  # zh only
-    return topic, rules.deputy(queries.turns_for(standings), today)
+    return topic, rules.deputy(queries.turns_for(partner_stats), today)
 
 
 # Agreements
@@ -123,24 +123,28 @@ def _partner_page(
     row: Partner, refused: Refused | None = None, resource: Any = None, ending: Any = None
 ) -> str:
     """Render a partner's page with the forms available to the viewer."""
-    who = get_actor_or_none()
-    own = who is not None and who.person_id == row.person_id
-    committee = may(who, "partner.draft", row.place_id, row.path)
-    require(row.signed_at or own or committee, rules.NO_PARTNER)  # an unsigned draft is not public
+    actor = get_actor_or_none()
+    is_representative = actor is not None and actor.person_id == row.person_id
+    committee = may(actor, "partner.draft", row.place_id, row.path)
+    require(
+        row.signed_at or is_representative or committee, rules.NO_PARTNER
+    )  # an unsigned draft is not public
     in_force = row.state == "in_force"
-    ends = in_force and (own or (who is not None and who.holds(frozenset({"committee"}), row.path)))
+    can_end = in_force and (
+        is_representative or (actor is not None and actor.holds(frozenset({"committee"}), row.path))
+    )
     return render_template(
         "neighbourhood/exchange/partner.html",
         partner=row,
         place=db.session.get_one(Place, row.place_id),
-        own=own,
+        own=is_representative,
         offers=queries.offers_of(row.id),
         page=paging.page(queries.done_by(row.id, paging.after_id(), paging.SIZE + 1), lambda need: need.id),
         after=paging.after_id(),
         rules=rules,
         extra=format_refusal_lines(refused),
-        resource=(resource or forms.Resource()) if own and in_force else None,
-        ending=(ending or forms.Ending()) if ends else None,
+        resource=(resource or forms.Resource()) if is_representative and in_force else None,
+        ending=(ending or forms.Ending()) if can_end else None,
         told="ending" if ending else "resource" if resource else "",
     )
 

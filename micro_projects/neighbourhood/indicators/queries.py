@@ -75,8 +75,8 @@ def _of_year(code: str, *, year: int) -> Executable:
     """Build the query for all communities' performance indicators in `year`, plus the previous year's for the
     community `code`. Only adjacent years are bound, as each adds a dozen parameters.
     """
-    known = range(year - 1, year + 2) if year in YEARS else YEARS
-    return _select(known, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code)))
+    nearby_years = range(year - 1, year + 2) if year in YEARS else YEARS
+    return _select(nearby_years, (Cycle.year == year) | ((Cycle.year == year - 1) & (Place.code == code)))
 
 
 def _select(years_: range, *conditions: ColumnElement[bool]) -> Executable:
@@ -101,8 +101,8 @@ def _read(rows: Sequence[Any]) -> Sequence[Year]:
     postings, milestones = timeliness.check_postings(ids, at), timeliness.check_milestones(ids, at)
     sums: defaultdict[tuple[str, str, str, int], dict[str, int]] = defaultdict(dict)
     durations: defaultdict[tuple[str, str, str, int], list[int]] = defaultdict(list)
-    for cycle_id, code, name, name_en, year, *counted in rows:
-        counts = dict(zip(_counts(YEARS), (int(one or 0) for one in counted), strict=True))
+    for cycle_id, code, name, name_en, year, *values in rows:
+        counts = dict(zip(_counts(YEARS), (int(value or 0) for value in values), strict=True))
         counts |= _name_totals(totals[cycle_id])
         for share, checked in (("notices_in_time", postings), ("milestones_in_time", milestones)):
             counts |= {share: sum(checked[cycle_id]), f"of_{share}": len(checked[cycle_id])}
@@ -151,7 +151,7 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
     """
     decided = and_(Notice.cycle_id == Cycle.id, Objection.state.in_(("upheld", "settled")))
     # An urgent proposal becomes a project before the council decides on it.
-    born = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
+    has_project = select(Project.id).where(Project.proposal_id == Proposal.id).correlate(Proposal).exists()
     later = aliased(Proposal)
     carried = select(later.id).where(later.carried_from_id == Proposal.id).correlate(Proposal).exists()
     judged = and_(Evaluation.number == 1, Evaluation.solved.is_not(None))
@@ -161,13 +161,13 @@ def _counts(years_: range) -> dict[str, ScalarSelect[Any]]:
         select(func.max(Round.id)).join(SubjectRow, SubjectRow.id == Round.id).where(Round.state != "void")
     )
     newest = voted.where(SubjectRow.cycle_id == Cycle.id, SubjectRow.kind == Round.KIND).correlate(Cycle)
-    whole = and_(TurnoutCell.round_id == newest.scalar_subquery(), TurnoutCell.part == "all")
+    is_overall_cell = and_(TurnoutCell.round_id == newest.scalar_subquery(), TurnoutCell.part == "all")
     return {
-        "turnout": _asked(select(TurnoutCell.voted).where(whole)),
-        "of_turnout": _asked(select(TurnoutCell.on_roll).where(whole)),
+        "turnout": _asked(select(TurnoutCell.voted).where(is_overall_cell)),
+        "of_turnout": _asked(select(TurnoutCell.on_roll).where(is_overall_cell)),
         "approved": _of_cycle(Project),
         "of_approved": _of_cycle(
-            Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), born), ~carried
+            Proposal, Proposal.number.is_not(None), or_(Proposal.state.in_(DECIDED), has_project), ~carried
         ),
         # An equality test would scan all upheld objections for each cycle.
         "objections_upheld": _asked(_objections().where(decided, Objection.state != "settled")),
@@ -205,11 +205,13 @@ def _of_project(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
 
 def _of_place(model: Any, *where: ColumnElement[bool]) -> ScalarSelect[Any]:
     """Build a subquery counting matching `model` rows in the outer cycle's community."""
-    query, at = select(func.count(model.id)), model
+    query, place_model = select(func.count(model.id)), model
     if issubclass(model, IsSubject):
         query = query.join(SubjectRow, SubjectRow.id == model.id).where(SubjectRow.kind == model.KIND)
-        at = SubjectRow
-    return query.where(at.place_id == _HERE.place_id, *where).correlate(Cycle, _HERE).scalar_subquery()
+        place_model = SubjectRow
+    return (
+        query.where(place_model.place_id == _HERE.place_id, *where).correlate(Cycle, _HERE).scalar_subquery()
+    )
 
 
 def _newest_word(years_: range) -> ColumnElement[bool]:
@@ -229,11 +231,11 @@ def _in_year(at: Any, years_: range) -> ColumnElement[bool]:
 
 def _days(cycle_ids: Sequence[int]) -> dict[int, list[int]]:
     """Return, by cycle id, the days from submission to first use of each project."""
-    found: dict[int, list[int]] = {}
+    days_by_cycle: dict[int, list[int]] = {}
     rows: Any = db.session.execute(*_select_days(cycle_ids))
     for cycle_id, submitted_at, in_use_on in rows:
-        found.setdefault(cycle_id, []).append(_between(submitted_at, in_use_on))
-    return found
+        days_by_cycle.setdefault(cycle_id, []).append(_between(submitted_at, in_use_on))
+    return days_by_cycle
 
 
 @built_once
@@ -307,19 +309,19 @@ def uncounted() -> Sequence[tuple[int, datetime]]:
 
 def turnout(round_: Round) -> dict[str, dict[str, Cell]]:
     """Count eligible and actual voters of a round in total, by grid and (for per-resident voting) by age band."""
-    came = channel_of(RoundVoter.round_id, RoundVoter.entry_id)
+    channel = channel_of(RoundVoter.round_id, RoundVoter.entry_id)
     query = (
-        select(Place.code, RollEntry.age_band, func.count(), func.count(came))
+        select(Place.code, RollEntry.age_band, func.count(), func.count(channel))
         .select_from(RoundVoter)
         .join(RollEntry, RollEntry.id == RoundVoter.entry_id)
         .outerjoin(Place, Place.id == RollEntry.grid_id)
         .where(RoundVoter.round_id == round_.id, of_its_place(round_.id))
         .group_by(Place.code, RollEntry.age_band)
     )
-    counted: dict[str, dict[str, Cell]] = {"all": {"": Cell(0, 0)}, "grid": {}, "age": {}}
+    cells_by_part: dict[str, dict[str, Cell]] = {"all": {"": Cell(0, 0)}, "grid": {}, "age": {}}
     for grid, band, on_roll, voted in db.session.execute(query):
         parts = {"all": "", "grid": grid or ""} | ({"age": band or ""} if round_.unit == "resident" else {})
         for part, key in parts.items():
-            was = counted[part].get(key, Cell(0, 0))
-            counted[part][key] = Cell(was.on_roll + on_roll, was.voted + voted)
-    return counted
+            previous = cells_by_part[part].get(key, Cell(0, 0))
+            cells_by_part[part][key] = Cell(previous.on_roll + on_roll, previous.voted + voted)
+    return cells_by_part

@@ -117,8 +117,8 @@ class Figures:
             return Value(median_low(self.days), len(self.days)) if self.days else None
         if one.kind == "money":
             return Value(self.counts.get(one.code, 0), None)
-        whole = self.counts.get(f"of_{one.code}", 0)
-        return Value(self.counts.get(one.code, 0), whole) if whole else None
+        denominator = self.counts.get(f"of_{one.code}", 0)
+        return Value(self.counts.get(one.code, 0), denominator) if denominator else None
 
 
 class Value(NamedTuple):
@@ -142,17 +142,17 @@ def enough(counts: Mapping[str, int]) -> dict[str, int]:
     """Return the indicator `counts` without those based on individuals' answers (service ratings) where too few
     people answered to publish them.
     """
-    few = {code for code in OF_PEOPLE if counts.get(f"of_{code}", 0) < FEWEST}
-    return {code: number for code, number in counts.items() if code.removeprefix("of_") not in few}
+    too_small = {code for code in OF_PEOPLE if counts.get(f"of_{code}", 0) < FEWEST}
+    return {code: number for code, number in counts.items() if code.removeprefix("of_") not in too_small}
 
 
 def together(every: Iterable[Figures]) -> Figures:
     """Combine several `Figures` by summing their counts and pooling their durations."""
     counts: dict[str, int] = {}
     days: list[int] = []
-    for one in every:
-        days += one.days
-        for code, number in one.counts.items():
+    for figures in every:
+        days += figures.days
+        for code, number in figures.counts.items():
             counts[code] = counts.get(code, 0) + number
     return Figures(counts, days)
 
@@ -177,15 +177,19 @@ def hidden(cells: Mapping[str, Cell]) -> Collection[str]:
 
     Small cells are suppressed, plus enough others that they cannot be derived from the published total.
     """
-    rest = sorted(cells, key=lambda key: (cells[key].least, cells[key].on_roll, key))
-    out = [key for key in rest if cells[key].least < FEWEST]
-    shown = rest[len(out) :]
-    while out and shown and (len(out) == 1 or _sum(cells[key] for key in out).least < FEWEST):
-        out.append(shown.pop(0))
-    return out
+    ordered = sorted(cells, key=lambda key: (cells[key].least, cells[key].on_roll, key))
+    suppressed = [key for key in ordered if cells[key].least < FEWEST]
+    visible = ordered[len(suppressed) :]
+    while (
+        suppressed
+        and visible
+        and (len(suppressed) == 1 or _sum(cells[key] for key in suppressed).least < FEWEST)
+    ):
+        suppressed.append(visible.pop(0))
+    return suppressed
 
 
 def _sum(cells: Iterable[Cell]) -> Cell:
     """Add up turnout cells."""
-    every = list(cells)
-    return Cell(sum(one.on_roll for one in every), sum(one.voted for one in every))
+    all_cells = list(cells)
+    return Cell(sum(cell.on_roll for cell in all_cells), sum(cell.voted for cell in all_cells))

@@ -21,12 +21,12 @@ from micro_projects.extensions import db
 
 def check_postings(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:
     """Return, by cycle id, whether each paper notice was posted on time. Those not yet due are omitted."""
-    found: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
+    results: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, published_at, version, posted_at in db.session.execute(*_select_postings(cycle_ids)):
         in_time = (posted_at or now) < posting_deadline(published_at, places.edition(version))
         if posted_at or not in_time:
-            found[cycle_id].append(in_time)
-    return found
+            results[cycle_id].append(in_time)
+    return results
 
 
 @built_once
@@ -42,12 +42,12 @@ def _select_postings(cycle_ids: Sequence[int]) -> Select[int, datetime, str, dat
 
 def check_milestones(cycle_ids: Sequence[int], now: datetime) -> dict[int, list[bool]]:
     """Return, by cycle id, whether each milestone was verified by its due date. Those not yet due are omitted."""
-    found: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
+    results: dict[int, list[bool]] = {cycle_id: [] for cycle_id in cycle_ids}
     for cycle_id, due_on, verified_at in db.session.execute(*_select_milestones(cycle_ids)):
         in_time = not count_days_late(due_on, verified_at or now)
         if cycle_id is not None and (verified_at or not in_time):
-            found[cycle_id].append(in_time)
-    return found
+            results[cycle_id].append(in_time)
+    return results
 
 
 @built_once

@@ -39,17 +39,20 @@ PARTS = {"grid": N_("按网格"), "age": N_("按年龄段（登记进名册那�
 def indicators(place: str, year: int) -> Any:
     """Show a community's indicators for a year beside the previous year and the district total."""
     community = places.community(place)
-    near = queries.of_year(year, place)
-    own = {row.year: row.figures for row in near if row.code == place}
-    require_found(own.get(year), NO_YEAR)
-    columns = [(str(year), own[year])]
-    if year - 1 in own:
-        columns.append((str(year - 1), own[year - 1]))
-    district = [row.figures for row in near if row.year == year]
+    year_rows = queries.of_year(year, place)
+    figures_by_year = {row.year: row.figures for row in year_rows if row.code == place}
+    require_found(figures_by_year.get(year), NO_YEAR)
+    columns = [(str(year), figures_by_year[year])]
+    if year - 1 in figures_by_year:
+        columns.append((str(year - 1), figures_by_year[year - 1]))
+    district = [row.figures for row in year_rows if row.year == year]
     if len(district) > 1:
         columns.append((_("全区%(year)d年", year=year), together(district)))
-    rows = [(one, [(head, figures.value(one)) for head, figures in columns]) for one in INDICATORS]
-    rows = [(one, values) for one, values in rows if any(value for _head, value in values)]
+    rows = [
+        (indicator, [(head, figures.value(indicator)) for head, figures in columns])
+        for indicator in INDICATORS
+    ]
+    rows = [(indicator, values) for indicator, values in rows if any(value for _head, value in values)]
     return render_template(
         "neighbourhood/indicators/place.html",
         place=community,
@@ -65,14 +68,14 @@ def indicators(place: str, year: int) -> Any:
 def compared(year: int) -> Any:
     """Show all communities' indicators for a year side by side."""
     rows = require_found(queries.of_year(year) or None, NO_YEAR)
-    shown = [one for one in INDICATORS if one.code in COMPARED]
+    columns = [indicator for indicator in INDICATORS if indicator.code in COMPARED]
     return render_template(
         "neighbourhood/indicators/compared.html",
         year=year,
         years=queries.years(),
-        indicators=shown,
-        rows=[(row, [row.figures.value(one) for one in shown]) for row in rows],
-        whole=[together(row.figures for row in rows).value(one) for one in shown],
+        indicators=columns,
+        rows=[(row, [row.figures.value(indicator) for indicator in columns]) for row in rows],
+        whole=[together(row.figures for row in rows).value(indicator) for indicator in columns],
     )
 
 
@@ -93,20 +96,28 @@ def compared_file() -> Any:
 
 def _file(rows: Iterable[Year], name: str) -> Response:
     """Return the indicators as a CSV download called `name`."""
-    answer = Response(as_csv(HEADINGS, _lines(rows), "utf-8-sig"), mimetype="text/csv")
-    save_as(answer, name)
-    return answer
+    response = Response(as_csv(HEADINGS, _lines(rows), "utf-8-sig"), mimetype="text/csv")
+    save_as(response, name)
+    return response
 
 
 def _lines(rows: Iterable[Year]) -> Iterator[tuple[Cell, ...]]:
     """Yield one CSV row per community, year and indicator that has a value."""
     for row in rows:
-        for one in INDICATORS:
-            value = row.figures.value(one)
+        for indicator in INDICATORS:
+            value = row.figures.value(indicator)
             if value is not None:
-                number = value.money if one.kind == "money" else str(value.number)
-                of = "" if value.of is None else str(value.of)
-                yield row.code, row.name, str(row.year), one.code, _(one.name), number, of
+                number = value.money if indicator.kind == "money" else str(value.number)
+                denominator = "" if value.of is None else str(value.of)
+                yield (
+                    row.code,
+                    row.name,
+                    str(row.year),
+                    indicator.code,
+                    _(indicator.name),
+                    number,
+                    denominator,
+                )
 
 
 def _parts(cells: Sequence[Shown]) -> list[tuple[str, list[tuple[str, Shown]]]]:

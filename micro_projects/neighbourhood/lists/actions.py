@@ -36,42 +36,46 @@ def publish(by: Actor, place: Place, kind: str, entries: Sequence[Entry], now: d
     permit(by, ACTS[kind], place.id, place.path)
     require(entries, rules.EMPTY)
     names = [entry.name for entry in entries]
-    twice = next((name for name, times in Counter(names).items() if times > 1), "")
-    require(not twice, rules.TWICE, name=twice)
-    before, table = queries.newest(place.id, kind), written(kind, entries)
-    require(before is None or written(kind, queries.lines(before.id)) != table, rules.UNCHANGED)
+    duplicate = next((name for name, times in Counter(names).items() if times > 1), "")
+    require(not duplicate, rules.TWICE, name=duplicate)
+    previous, table = queries.newest(place.id, kind), written(kind, entries)
+    require(previous is None or written(kind, queries.lines(previous.id)) != table, rules.UNCHANGED)
     edition = ListEdition(
-        place_id=place.id, kind=kind, number=before.number + 1 if before else 1, by_id=by.person_id, at=now
+        place_id=place.id,
+        kind=kind,
+        number=previous.number + 1 if previous else 1,
+        by_id=by.person_id,
+        at=now,
     )
     db.session.add(edition)
     db.session.flush()
     codes = rules.coded(place.code, kind, names, queries.codes(place.id, kind))
     rows = [(edition.id, code, *entry) for code, entry in zip(codes, entries, strict=True)]
     bulk.insert_rows(ListLine, f"edition_id code {' '.join(Entry._fields)}", rows)
-    made = queries.lines(edition.id)
+    lines = queries.lines(edition.id)
     journal.write_audit_entry(
-        by, ACTS[kind], None, now, place=place.id, edition=edition.number, lines=len(made)
+        by, ACTS[kind], None, now, place=place.id, edition=edition.number, lines=len(lines)
     )
     disclose(
         "list.published",
-        build_message(PUBLISHED[kind], place=place.name, number=edition.number, lines=len(made)),
+        build_message(PUBLISHED[kind], place=place.name, number=edition.number, lines=len(lines)),
         place_id=place.id,
         path=place.path,
         at=now,
-        facts={"list": kind, "number": edition.number, "lines": len(made)},
+        facts={"list": kind, "number": edition.number, "lines": len(lines)},
         attachments={"list": ("text/csv", table.encode())},
     )
-    neighbourhood_hooks.list_published.emit(place, kind, made, now)
+    neighbourhood_hooks.list_published.emit(place, kind, lines, now)
     return edition
 
 
 def rate(by: Actor, code: str, word: str, now: datetime) -> None:
     """Record a resident's rating of a listed service in their area. Their latest rating counts."""
-    line, edition, place, gone = queries.by_code(code)
+    line, edition, place, is_removed = queries.by_code(code)
     require(edition.kind == "services" and word in rules.RATINGS, rules.NO_LINE)
-    require(not gone, rules.TAKEN_OFF)
+    require(not is_removed, rules.TAKEN_OFF)
     home = require_found(
-        next((r for r in by.rolls if r.path.startswith(place.path)), None), rules.NOT_FOR_YOU
+        next((roll for roll in by.rolls if roll.path.startswith(place.path)), None), rules.NOT_FOR_YOU
     )
     permit(by, "list.rate", home.place_id, home.path)
     db.session.add(ServiceRating(code=line.code, place_id=home.place_id, person_id=by.id, word=word, at=now))

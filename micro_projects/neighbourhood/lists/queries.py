@@ -56,8 +56,8 @@ def lines_but(edition_id: int, codes_: Collection[str], most: int) -> Sequence[L
 
 def duties(path: str) -> Sequence[ListLine]:
     """Return the lines of the duty list in force at `path`; empty if there is none."""
-    standing = in_force(path, "duties")
-    return lines(standing.edition.id) if standing else []
+    current = in_force(path, "duties")
+    return lines(current.edition.id) if current else []
 
 
 def line(line_id: int | None) -> ListLine | None:
@@ -70,13 +70,13 @@ def by_code(code: str) -> tuple[ListLine, ListEdition, Place, bool]:
     with this code. Raises `Refused` (404) if there is none.
     """
     later = get_alias(ListEdition, "later")
-    gone = exists().where(
+    is_removed = exists().where(
         later.place_id == ListEdition.place_id,
         later.kind == ListEdition.kind,
         later.number > ListEdition.number,
     )
     query = (
-        select(ListLine, ListEdition, Place, gone)
+        select(ListLine, ListEdition, Place, is_removed)
         .join(ListEdition, ListEdition.id == ListLine.edition_id)
         .join(Place, Place.id == ListEdition.place_id)
         .where(ListLine.code == code)
@@ -99,20 +99,22 @@ def ratings(codes: Sequence[str]) -> Mapping[str, Mapping[str, int]]:
     return _counted(ServiceRating.code.in_(codes)) if codes else {}
 
 
-def _counted(which: ColumnElement[bool]) -> dict[str, dict[str, int]]:
-    """Count each person's latest rating among those matching `which`, by service code and rating."""
+def _counted(condition: ColumnElement[bool]) -> dict[str, dict[str, int]]:
+    """Count each person's latest rating among those matching `condition`, by service code and rating."""
     last = (
-        select(func.max(ServiceRating.id)).where(which).group_by(ServiceRating.code, ServiceRating.person_id)
+        select(func.max(ServiceRating.id))
+        .where(condition)
+        .group_by(ServiceRating.code, ServiceRating.person_id)
     )
     query = (
         select(ServiceRating.code, ServiceRating.word, func.count())
         .where(ServiceRating.id.in_(last))
         .group_by(ServiceRating.code, ServiceRating.word)
     )
-    counted: dict[str, dict[str, int]] = {}
-    for code, word, people in db.session.execute(query):
-        counted.setdefault(code, {})[word] = people
-    return counted
+    counts: dict[str, dict[str, int]] = {}
+    for code, rating, people in db.session.execute(query):
+        counts.setdefault(code, {})[rating] = people
+    return counts
 
 
 def own_word(code: str, person_id: int) -> str:
@@ -123,5 +125,9 @@ def own_word(code: str, person_id: int) -> str:
 
 def same_lines(line_id: int | None) -> Select[int]:
     """Build a subquery for the ids that a list line has across all editions."""
-    one = get_alias(ListLine, "one")
-    return select(ListLine.id).join(one, one.code == ListLine.code).where(one.id == line_id)
+    source_line = get_alias(ListLine, "one")
+    return (
+        select(ListLine.id)
+        .join(source_line, source_line.code == ListLine.code)
+        .where(source_line.id == line_id)
+    )

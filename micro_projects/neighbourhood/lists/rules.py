@@ -62,8 +62,8 @@ def meant(text: str, lines: Iterable[L]) -> L | None:
     text = " ".join(list_numeral_spellings(to_simplified(text)))
     scores = [(_score(text, line), line) for line in lines]
     best = max((score for score, _ in scores), default=0.0)
-    fits = [line for score, line in scores if score == best]
-    return fits[0] if best and len(fits) == 1 else None
+    matches = [line for score, line in scores if score == best]
+    return matches[0] if best and len(matches) == 1 else None
 
 
 def _score(text: str, line: Line) -> float:
@@ -71,20 +71,20 @@ def _score(text: str, line: Line) -> float:
     name, keywords = to_simplified(line.name), BETWEEN.split(to_simplified(line.said))
     longest = max((len(word) for word in (name, *keywords) if word in text), default=0)
     pairs = {pair for pair in bigrams(name) if len(pair) > 1}
-    found = len(pairs & set(bigrams(text)))
-    share = found / len(pairs) if pairs else 0.0
-    return max(longest, found + share if share >= LIKE else 0.0)
+    shared_count = len(pairs & set(bigrams(text)))
+    share = shared_count / len(pairs) if pairs else 0.0
+    return max(longest, shared_count + share if share >= LIKE else 0.0)
 
 
 def coded(place: str, kind: str, names: Sequence[str], known: Mapping[str, str]) -> list[str]:
     """Return a stable code, such as ``FT-LH-S3``, for each name in a duty or service list: its existing one from
     `known`, or else the next unused.
     """
-    start = f"{place}-{LETTERS[kind]}"
-    taken = max((int(code.removeprefix(start)) for code in known.values()), default=0)
+    prefix = f"{place}-{LETTERS[kind]}"
+    last_number = max((int(code.removeprefix(prefix)) for code in known.values()), default=0)
     codes = []
     for name in names:
         if name not in known:
-            taken += 1
-        codes.append(known.get(name) or f"{start}{taken}")
+            last_number += 1
+        codes.append(known.get(name) or f"{prefix}{last_number}")
     return codes

@@ -109,10 +109,10 @@ def written(kind: str, entries: Iterable[Any]) -> str:
     """Return list entries as CSV text, in the format used for both publishing and import."""
     columns = TABLES[kind].columns
     text = StringIO()
-    out = csv.writer(text)
-    out.writerow([column.heading for column in columns])
-    for one in entries:
-        out.writerow([_cell(column, getattr(one, column.key)) for column in columns])
+    writer = csv.writer(text)
+    writer.writerow([column.heading for column in columns])
+    for entry in entries:
+        writer.writerow([_cell(column, getattr(entry, column.key)) for column in columns])
     return text.getvalue()
 
 

@@ -42,18 +42,18 @@ KIND = "<any(duties, services):kind>"
 @allow("list.read")
 def list_page(place: str, kind: str) -> Any:
     """Show the duty or service list in force in an area."""
-    here = places.place(place)
-    standing = queries.in_force(here.path, kind)
-    rows = queries.lines(standing.edition.id) if standing else []
+    area = places.place(place)
+    current = queries.in_force(area.path, kind)
+    rows = queries.lines(current.edition.id) if current else []
     return render_template(
         "neighbourhood/lists/list.html",
-        place=here,
+        place=area,
         kind=kind,
-        standing=standing,
+        standing=current,
         lines=rows,
         ratings=queries.ratings([row.code for row in rows]) if kind == "services" else {},
         rules=rules,
-        may_bring=may(get_actor_or_none(), actions.ACTS[kind], here.id, here.path),
+        may_bring=may(get_actor_or_none(), actions.ACTS[kind], area.id, area.path),
     )
 
 
@@ -61,11 +61,11 @@ def list_page(place: str, kind: str) -> Any:
 @allow("list.read")
 def list_file(place: str, kind: str) -> Response:
     """Download the list in force as CSV; with no list, only the headings, as a template."""
-    standing = queries.in_force(places.place(place).path, kind)
-    rows = queries.lines(standing.edition.id) if standing else []
-    answer = Response("\ufeff" + table.written(kind, rows), mimetype="text/csv")
-    save_as(answer, f"{kind}.csv")
-    return answer
+    current = queries.in_force(places.place(place).path, kind)
+    rows = queries.lines(current.edition.id) if current else []
+    response = Response("\ufeff" + table.written(kind, rows), mimetype="text/csv")
+    save_as(response, f"{kind}.csv")
+    return response
 
 
 @bp.get("/lists/<code>")
@@ -90,11 +90,11 @@ def rate(code: str) -> Any:
 
 def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
     """Render a list line with its ratings and, for a local resident, the rating form."""
-    line, edition, place, gone = queries.by_code(code)
-    who = get_actor_or_none()
-    home = next((r for r in who.rolls if r.path.startswith(place.path)), None) if who else None
-    if home and who and not form.is_submitted():
-        form.word.data = queries.own_word(code, who.id) or None
+    line, edition, place, is_removed = queries.by_code(code)
+    actor = get_actor_or_none()
+    home = next((roll for roll in actor.rolls if roll.path.startswith(place.path)), None) if actor else None
+    if home and actor and not form.is_submitted():
+        form.word.data = queries.own_word(code, actor.id) or None
     return render_template(
         "neighbourhood/lists/line.html",
         line=line,
@@ -102,8 +102,8 @@ def _line_page(code: str, form: Rating, refused: Refused | None = None) -> str:
         place=place,
         rules=rules,
         rated=queries.ratings([code]).get(code, {}),
-        gone=gone,
-        form=form if home and edition.kind == "services" and not gone else None,
+        gone=is_removed,
+        form=form if home and edition.kind == "services" and not is_removed else None,
         extra=format_refusal_lines(refused),
     )
 
@@ -122,29 +122,34 @@ def bring(place: str, kind: str) -> Any:
 @allow("list.bring")
 def bring_post(place: str, kind: str) -> Any:
     """Parse an uploaded list and show a preview or its errors; publish it once confirmed."""
-    here, form, said, sheet = _mine(place, kind), ListFile(), read_column_choices(TABLES[kind]), TABLES[kind]
+    area, form, choices, sheet = (
+        _mine(place, kind),
+        ListFile(),
+        read_column_choices(TABLES[kind]),
+        TABLES[kind],
+    )
     if "token" not in request.form and not form.validate():
-        return _choosing(here, kind, form), 422
+        return _choosing(area, kind, form), 422
     try:
-        data, token = pending_files.read_upload(form.file, f"{kind}-{here.id}")
+        data, token = pending_files.read_upload(form.file, f"{kind}-{area.id}")
     except Refused as refused:  # the pending upload has expired
         form.file.errors = format_refusal_lines(refused)
-        return _choosing(here, kind, form), refused.refusal.status
+        return _choosing(area, kind, form), refused.refusal.status
     try:
-        read = tables.read(tables.read_workbook(data), sheet, said)
+        parsed = tables.read(tables.read_workbook(data), sheet, choices)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        left = build_column_questions(sheet, refused, said)
-        return _choosing(here, kind, form, asked=left, token=token), refused.refusal.status
-    understood = build_preview(read, sheet, said)
-    if read.faults:
-        faults = format_faults(read.faults, read.sheet)
-        return _choosing(here, kind, faults=faults, asked=understood.asked, token=token), 422
-    return _taken_over(here, kind, [Entry(**row.cells) for row in read.rows], form, understood, token)
+        questions = build_column_questions(sheet, refused, choices)
+        return _choosing(area, kind, form, questions=questions, token=token), refused.refusal.status
+    preview = build_preview(parsed, sheet, choices)
+    if parsed.faults:
+        faults = format_faults(parsed.faults, parsed.sheet)
+        return _choosing(area, kind, faults=faults, questions=preview.asked, token=token), 422
+    return _taken_over(area, kind, [Entry(**row.cells) for row in parsed.rows], form, preview, token)
 
 
 def _taken_over(
-    here: Place, kind: str, entries: Sequence[Entry], form: ListFile, understood: ImportPreview, token: str
+    area: Place, kind: str, entries: Sequence[Entry], form: ListFile, preview: ImportPreview, token: str
 ) -> Any:
     """Publish an imported duty or service list and redirect to it if the user confirmed its preview.
 
@@ -152,33 +157,33 @@ def _taken_over(
     """
     try:
         with publish() as at:
-            actions.publish(get_actor(), here, kind, entries, at)
-    except Unseen as unseen:
+            actions.publish(get_actor(), area, kind, entries, at)
+    except Unseen as unconfirmed:
         return render_template(
             "neighbourhood/lists/check.html",
-            place=here,
+            place=area,
             kind=kind,
             rules=rules,
-            brought=understood,
-            would=previewing.shown(unseen.would),
-            changed=unseen.changed,
-            fields=[("token", token), (SEEN, unseen.digest)],
+            brought=preview,
+            would=previewing.shown(unconfirmed.would),
+            changed=unconfirmed.changed,
+            fields=[("token", token), (SEEN, unconfirmed.digest)],
             token=token,
             here=request.path,
         )
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        return _choosing(here, kind, form), refused.refusal.status
+        return _choosing(area, kind, form), refused.refusal.status
     pending_files.drop(token)
     remember_choices(TABLES[kind], read_column_choices(TABLES[kind]))
-    return redirect(url_for("neighbourhood.list_page", place=here.code, kind=kind), 303)
+    return redirect(url_for("neighbourhood.list_page", place=area.code, kind=kind), 303)
 
 
 def _mine(code: str, kind: str) -> Place:
     """Return the area with this code. Raises `Refused` unless the user may publish its list of `kind`."""
-    here = places.place(code)
-    require(may(get_actor(), actions.ACTS[kind], here.id, here.path), NOT_ALLOWED)
-    return here
+    area = places.place(code)
+    require(may(get_actor(), actions.ACTS[kind], area.id, area.path), NOT_ALLOWED)
+    return area
 
 
 def _choosing(
@@ -186,7 +191,7 @@ def _choosing(
     kind: str,
     form: ListFile | None = None,
     faults: Sequence[str] = (),
-    asked: ColumnQuestions | None = None,
+    questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
     """Render the list upload form with any row errors and column questions."""
@@ -198,7 +203,7 @@ def _choosing(
         form=form or ListFile(None),
         faults=faults[:MOST_FAULTS],
         count=len(faults),
-        asked=asked,
+        asked=questions,
         token=token,
         title=_("换成新的一版：%(list)s", list=_(rules.KINDS[kind])),
         here=url_for("neighbourhood.bring", place=place.code, kind=kind),

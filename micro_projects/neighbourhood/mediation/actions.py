@@ -51,7 +51,7 @@ def request(
     applicant = resident.person_id if resident else by.id
     require(kind in rules.KINDS and clean_paragraphs(text), rules.SAYS_NOTHING)
     code = base32.generate_code(rules.CODE_LENGTH)
-    made = Mediation(
+    mediation = Mediation(
         place_id=place.id,
         token=secrets.token_urlsafe(12),
         kind=kind,
@@ -62,14 +62,14 @@ def request(
         state=MACHINE.start,
         state_since=now,
     )
-    db.session.add(made)
+    db.session.add(mediation)
     db.session.flush()
-    _add_part(made, "party", applicant)
-    note(made, "request", applicant, now, clean_paragraphs(text), code=code)
-    journal.write_audit_entry(UNNAMED, "mediation.request", Subject("mediation", made.id), now)
+    _add_part(mediation, "party", applicant)
+    note(mediation, "request", applicant, now, clean_paragraphs(text), code=code)
+    journal.write_audit_entry(UNNAMED, "mediation.request", Subject("mediation", mediation.id), now)
     if contact:
-        _call_mediator(made, applicant, contact, now)
-    return made
+        _call_mediator(mediation, applicant, contact, now)
+    return mediation
 
 
 def consent(by: Actor, case: Case, contact: str, now: datetime) -> None:
@@ -95,13 +95,17 @@ def answer_invitation(by: Actor, typed: str, willing: bool, now: datetime) -> Me
     """
     permit(by, "mediation.join", 0, "")
     mediation = require_found(queries.invited(base32.normalize_code(typed)), rules.NO_CODE)
-    there = queries.parts(mediation.id)
-    require(all(part.who != sealing.hash_person_id(by.id) for part in there), rules.OWN_CODE)
+    participants = queries.parts(mediation.id)
+    require(
+        all(participant.who != sealing.hash_person_id(by.id) for participant in participants), rules.OWN_CODE
+    )
     mediation.code = None
-    asked = [_person(mediation, part) for part in there if part.part in rules.READERS]
+    recipients = [
+        _person(mediation, participant) for participant in participants if participant.part in rules.READERS
+    ]
     if not willing:
         step(mediation, "refuse", now)
-        notifications.tell(asked, now)
+        notifications.tell(recipients, now)
         return mediation
     _add_part(mediation, "other", by.id)
     note(mediation, "join", by.id, now)
@@ -115,29 +119,35 @@ def _propose(mediation: Mediation, now: datetime) -> bool:
 
     Two parties online are asked to accept; otherwise the mediator approaches them. Without one, a begun case ends.
     """
-    there = queries.parts(mediation.id)
-    for part in there:
-        part.said = None
-    parties = [_person(mediation, part) for part in there if part.part in rules.PARTIES]
+    participants = queries.parts(mediation.id)
+    for participant in participants:
+        participant.said = None
+    parties = [
+        _person(mediation, participant) for participant in participants if participant.part in rules.PARTIES
+    ]
     place = db.session.get_one(Place, mediation.place_id)
-    apart = {_person(mediation, part) for part in there if part.part != "mediator"}
+    recused = {
+        _person(mediation, participant) for participant in participants if participant.part != "mediator"
+    }
     for home in {place.id, *(place_id for place_id, _name in people.rolls_of(parties).values())}:
-        apart |= close_to(home, parties, now.astimezone(ZONE).date())
+        recused |= close_to(home, parties, now.astimezone(ZONE).date())
     candidates = queries.candidates(place, now)
     notifications.tell(parties, now)
-    if current := next((part for part in there if part.part == "mediator"), None):  # who made the approach
-        if _person(mediation, current) in candidates.keys() - apart:
+    if current := next(
+        (participant for participant in participants if participant.part == "mediator"), None
+    ):  # who made the approach
+        if _person(mediation, current) in candidates.keys() - recused:
             note(mediation, "propose", _person(mediation, current), now)
             return True
         current.part = "aside"
-    person = rules.chosen(candidates, apart)
+    person = rules.chosen(candidates, recused)
     if person is None:
         note(mediation, "nobody", None, now)
         if mediation.state != "requested":
             step(mediation, "lapse", now)
         return False
     _add_part(mediation, "mediator", person)
-    online = any(part.part == "other" for part in there)
+    online = any(participant.part == "other" for participant in participants)
     note(mediation, "propose" if online else "intake", person, now)
     if not online:
         notifications.tell([person], now, notifications.ASSIGNED)
@@ -149,8 +159,11 @@ def _propose(mediation: Mediation, now: datetime) -> bool:
 def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
     """Record a party's acceptance or rejection of the proposed mediator. Mediation begins once both accept."""
     permit(by, "mediation.speak", 0, "")
-    mediation, mine = case.mediation, case.mine
-    require(mediation.state == "choosing" and mine.part in rules.PARTIES and mine.said is None, rules.NOT_NOW)
+    mediation, own_part = case.mediation, case.mine
+    require(
+        mediation.state == "choosing" and own_part.part in rules.PARTIES and own_part.said is None,
+        rules.NOT_NOW,
+    )
     if _replace(mediation, now):  # the scheduler has not replaced them yet
         return
     note(mediation, "accept" if agreed else "reject", by.id, now)
@@ -160,7 +173,7 @@ def answer_mediator(by: Actor, case: Case, agreed: bool, now: datetime) -> None:
         journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
         _propose(mediation, now)
         return
-    mine.said = True
+    own_part.said = True
     if all(part.said for part in case.parts if part.part in rules.PARTIES):
         step(mediation, "begin", now, now + rules.TO_TALK)
         notifications.tell(case.people(*rules.READERS), now)
@@ -188,17 +201,17 @@ def replace_mediator(by: Actor, mediation: Mediation, now: datetime) -> None:
 
 def _replace(mediation: Mediation, now: datetime) -> bool:
     """Replace the case's mediator if their term has ended; return whether it had."""
-    gone = next(iter(queries.out_of_office(now, mediation.id)), None)
-    if gone is None:
+    expired = next(iter(queries.out_of_office(now, mediation.id)), None)
+    if expired is None:
         return False
-    note(mediation, "gone", _person(mediation, gone), now)
+    note(mediation, "gone", _person(mediation, expired), now)
     until = whole_days(now, rules.TO_JOIN if mediation.state == "requested" else rules.TO_CHOOSE)
     if mediation.state == "talking":
         step(mediation, "change", now, until)
     else:
         mediation.due_at = until
         journal.write_audit_entry(UNNAMED, "mediation.change", Subject("mediation", mediation.id), now)
-    gone.part = "aside"
+    expired.part = "aside"
     db.session.flush()
     _propose(mediation, now)
     return True
@@ -215,11 +228,11 @@ def _set_aside(case: Case) -> None:
 # Helpers
 
 
-def _add_part(mediation: Mediation, part: str, person_id: int) -> None:
+def _add_part(mediation: Mediation, role: str, person_id: int) -> None:
     """Add a participant to the mediation, with their identity encrypted."""
     sealed = sealing.seal(mediation.key, {"person": person_id})
     row = MediationPart(
-        mediation_id=mediation.id, part=part, who=sealing.hash_person_id(person_id), person=sealed, said=None
+        mediation_id=mediation.id, part=role, who=sealing.hash_person_id(person_id), person=sealed, said=None
     )
     db.session.add(row)
     db.session.flush()
@@ -242,7 +255,7 @@ def step(mediation: Mediation, act: str, now: datetime, due_at: datetime | None 
     `due_at`. If the case ends, the deadline is instead when its encryption key is destroyed.
     """
     apply_transition(mediation, MACHINE, act, by=UNNAMED, at=now)
-    over = mediation.state in MACHINE.finals
-    mediation.due_at = now + rules.FORGOTTEN if over else due_at
-    mediation.ended_at = now if over else None
+    has_ended = mediation.state in MACHINE.finals
+    mediation.due_at = now + rules.FORGOTTEN if has_ended else due_at
+    mediation.ended_at = now if has_ended else None
     db.session.flush()

@@ -36,7 +36,7 @@ def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...
     )
     other = aliased(MediationPart)
     online = exists().where(other.mediation_id == Mediation.id, other.part == "other")
-    found = [
+    task_queries = [
         cases.where(
             MediationPart.part.in_(rules.PARTIES),
             MediationPart.said.is_(None),
@@ -49,7 +49,7 @@ def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...
             MediationPart.part == "mediator",
             (Mediation.state == "talking") | (Mediation.state.in_(rules.IN_PERSON) & ~online),
         )
-        found.append(
+        task_queries.append(
             mediates.with_only_columns(
                 literal("mediate"), Mediation.token, literal(""), Mediation.due_at, maintain_column_froms=True
             )
@@ -57,7 +57,7 @@ def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...
     paths = actor.paths(*COUNSEL)
     if paths:
         until = case((~LegalQuestion.late, LegalQuestion.due_at))
-        found.append(
+        task_queries.append(
             select(literal("answer"), LegalQuestion.token, literal(""), until)
             .join(Place, Place.id == LegalQuestion.place_id)
             .where(
@@ -67,4 +67,4 @@ def waits(actor: Actor, own: bytes | None = None) -> list[Select[*tuple[Any, ...
                 in_or_below(Place.path, paths),
             )
         )
-    return found
+    return task_queries

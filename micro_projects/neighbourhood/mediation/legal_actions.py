@@ -39,7 +39,7 @@ def ask(by: Actor, place: Place, text: str, now: datetime) -> LegalQuestion:
     db.session.add(row)
     db.session.flush()
     journal.write_audit_entry(UNNAMED, "legal.ask", None, now, place=place.id)
-    notifications.tell((one.person_id for one in people.holders(place.path, now, ("counsel",))), now)
+    notifications.tell((holder.person_id for holder in people.holders(place.path, now, ("counsel",))), now)
     return row
 
 
@@ -66,7 +66,7 @@ def keep_time(by: Actor, row: LegalQuestion, now: datetime) -> None:
     row.late, row.due_at = True, now + rules.FORGOTTEN
     place = db.session.get_one(Place, row.place_id)
     journal.write_audit_entry(UNNAMED, "legal.overdue", None, now, place=row.place_id)
-    committee = [one.person_id for one in people.holders(place.path, now, ("committee",))]
-    counsel = [one.person_id for one in people.holders(place.path, now, ("counsel",))]
+    committee = [holder.person_id for holder in people.holders(place.path, now, ("committee",))]
+    counsel = [holder.person_id for holder in people.holders(place.path, now, ("counsel",))]
     notifications.remind(committee, place.code, now, counsel=bool(counsel))
     notifications.tell(counsel, now)

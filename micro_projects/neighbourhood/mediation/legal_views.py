@@ -45,7 +45,7 @@ def ask_counsel_post(place: str) -> Any:
         form,
         lambda at: legal_actions.ask(get_actor(), community, form.text.data, at),
         lambda refused: _asking(community, form, refused),
-        lambda made: url_for("neighbourhood.legal_question", token=made.token),
+        lambda question: url_for("neighbourhood.legal_question", token=question.token),
         within=begin_create,
     )
 
@@ -61,7 +61,7 @@ def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any
     """Render a decrypted legal question, with the answer form if the viewer may answer."""
     row, place = queries.question(get_actor(), token)
     question, answer = sealing.opened(row.key, row.question), sealing.opened(row.key, row.answer)
-    own = row.who == sealing.hash_person_id(get_actor().id)
+    is_asker = row.who == sealing.hash_person_id(get_actor().id)
     return secret_page(
         "question.html",
         question=row,
@@ -69,9 +69,9 @@ def _page(token: str, form: forms.Answer, refused: Refused | None = None) -> Any
         asked=question["text"],
         answered=answer.get("text", ""),
         counsel=bool(answer) or queries.counsel_for(question["by"], place, now()),
-        names=people.names([one["by"] for one in (question, answer) if one]),
+        names=people.names([message["by"] for message in (question, answer) if message]),
         by=(question["by"], answer.get("by")),
-        form=form if row.answered_at is None and not own else None,
+        form=form if row.answered_at is None and not is_asker else None,
         extra=format_refusal_lines(refused),
     )
 
@@ -82,11 +82,11 @@ def answer_question(token: str) -> Any:
     """Submit the counsel's answer to a legal question."""
     form = forms.Answer()
 
-    def do(at: datetime) -> None:
+    def save_answer(at: datetime) -> None:
         """Save the answer inside the write transaction."""
         row, place = queries.question(get_actor(), token)
         legal_actions.answer(get_actor(), row, place, form.text.data, at)
 
     return handle_form(
-        form, do, lambda refused: _page(token, form, refused), url_for("neighbourhood.private")
+        form, save_answer, lambda refused: _page(token, form, refused), url_for("neighbourhood.private")
     )

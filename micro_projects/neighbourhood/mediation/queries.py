@@ -57,32 +57,40 @@ def case(by: Actor, token: str) -> Case:
     mediation = require_found(
         db.session.scalar(select(Mediation).where(Mediation.token == token)), rules.NO_CASE
     )
-    there, own = parts(mediation.id), sealing.hash_person_id(by.id)
-    mine = require_found(next((part for part in there if part.who == own), None), rules.NO_CASE)
-    require(mediation.key is not None and _readable([(mediation, mine)]), rules.NO_CASE)
-    return Case(mediation, there, mine)
+    participants, person_hash = parts(mediation.id), sealing.hash_person_id(by.id)
+    own_part = require_found(
+        next((part for part in participants if part.who == person_hash), None), rules.NO_CASE
+    )
+    require(mediation.key is not None and _readable([(mediation, own_part)]), rules.NO_CASE)
+    return Case(mediation, participants, own_part)
 
 
-def _readable(own: Sequence[tuple[Mediation, MediationPart]]) -> list[tuple[Mediation, MediationPart]]:
+def _readable(
+    participations: Sequence[tuple[Mediation, MediationPart]],
+) -> list[tuple[Mediation, MediationPart]]:
     """Filter (mediation, participant) pairs to those of a party or of a mediator whom both parties accepted.
 
     For abandoned cases the state does not show acceptance, so their history is read in one extra query.
     """
-    keys = {row.id: row.key for row, part in own if part.part == "mediator" and row.state in rules.BROKEN_OFF}
+    keys = {
+        row.id: row.key
+        for row, part in participations
+        if part.part == "mediator" and row.state in rules.BROKEN_OFF
+    }
     acts: dict[int, list[str]] = {key: [] for key in keys}
     if keys:
         query = select(MediationLine).where(MediationLine.mediation_id.in_(keys)).order_by(MediationLine.id)
         for line in db.session.scalars(query):
             acts[line.mediation_id].append(sealing.opened(keys[line.mediation_id], line.sealed)["act"])
 
-    def accepted(row: Mediation) -> bool:
+    def is_mediator_accepted(row: Mediation) -> bool:
         """Return whether both parties accepted the mediation's latest mediator."""
         return rules.accepted(acts[row.id]) if row.id in acts else row.state != "choosing"
 
     return [
         (row, part)
-        for row, part in own
-        if part.part in rules.PARTIES or (part.part == "mediator" and accepted(row))
+        for row, part in participations
+        if part.part in rules.PARTIES or (part.part == "mediator" and is_mediator_accepted(row))
     ]
 
 
@@ -114,14 +122,21 @@ def course(case_: Case) -> list[Line]:
     """Return the decrypted history of a mediation, oldest first."""
     query = select(MediationLine).where(MediationLine.mediation_id == case_.mediation.id)
     rows = db.session.scalars(query.order_by(MediationLine.id)).all()
-    said: list[tuple[dict[str, Any], datetime]] = [
+    entries: list[tuple[dict[str, Any], datetime]] = [
         (sealing.opened(case_.mediation.key, row.sealed), row.at) for row in rows
     ]
-    names = people.names([one["by"] for one, _ in said if one["by"]])
+    names = people.names([entry["by"] for entry, _ in entries if entry["by"]])
     return [
-        Line(one["act"], names.get(one["by"], ""), one["text"], at, one.get("code", ""), one.get("until", ""))
-        for one, at in said
-        if one["act"] != "consent" or case_.mine.part != "other"  # contact details are for the mediator
+        Line(
+            entry["act"],
+            names.get(entry["by"], ""),
+            entry["text"],
+            at,
+            entry.get("code", ""),
+            entry.get("until", ""),
+        )
+        for entry, at in entries
+        if entry["act"] != "consent" or case_.mine.part != "other"  # contact details are for the mediator
     ]
 
 
@@ -132,8 +147,8 @@ def promised(case_: Case) -> str:
 
 def mine(person_id: int, before: int = 0) -> paging.Page[tuple[Mediation, MediationPart]]:
     """Return a page of the mediations a person can read, newest first, with ids below `before`."""
-    read = paging.page(_own(person_id, before, paging.SIZE + 1), lambda row: row[0].id)
-    return paging.Page(_readable(read.rows), read.next_key)
+    page = paging.page(_own(person_id, before, paging.SIZE + 1), lambda row: row[0].id)
+    return paging.Page(_readable(page.rows), page.next_key)
 
 
 def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tuple[Mediation, MediationPart]]:
@@ -162,14 +177,16 @@ def _own(person_id: int, before: int = 0, limit: int | None = None) -> list[tupl
 
 def has_any(person_id: int) -> bool:
     """Return whether a person has a readable mediation or legal question. The audit trail does not record this."""
-    own = (LegalQuestion.who == sealing.hash_person_id(person_id)) & LegalQuestion.key.is_not(None)
-    return bool(_readable(_own(person_id)) or db.session.scalar(select(LegalQuestion.id).where(own).limit(1)))
+    is_own = (LegalQuestion.who == sealing.hash_person_id(person_id)) & LegalQuestion.key.is_not(None)
+    return bool(
+        _readable(_own(person_id)) or db.session.scalar(select(LegalQuestion.id).where(is_own).limit(1))
+    )
 
 
 def candidates(place: Place, now: datetime) -> dict[int, int]:
     """Return the current caseload of each mediator serving the community, by person id."""
-    there = {one.person_id for one in people.holders(place.path, now, rules.OFFICES)}
-    keys = {sealing.hash_person_id(person): person for person in there}
+    mediator_ids = {holder.person_id for holder in people.holders(place.path, now, rules.OFFICES)}
+    keys = {sealing.hash_person_id(person): person for person in mediator_ids}
     query = (
         select(MediationPart.who, func.count())
         .join(Mediation, Mediation.id == MediationPart.mediation_id)
@@ -180,8 +197,8 @@ def candidates(place: Place, now: datetime) -> dict[int, int]:
         )
         .group_by(MediationPart.who)
     )
-    busy = {keys[row[0]]: row[1] for row in db.session.execute(query)}
-    return {person: busy.get(person, 0) for person in there}
+    caseloads = {keys[row[0]]: row[1] for row in db.session.execute(query)}
+    return {person: caseloads.get(person, 0) for person in mediator_ids}
 
 
 def out_of_office(now: datetime, mediation_id: int | None = None) -> list[MediationPart]:
@@ -199,14 +216,14 @@ def out_of_office(now: datetime, mediation_id: int | None = None) -> list[Mediat
         .join(Place, Place.id == RoleHolding.place_id)
         .where(RoleHolding.role.in_(rules.OFFICES), people.in_force(now.astimezone(ZONE).date()))
     )
-    held = {(person, path) for person, path in db.session.execute(terms)} if rows else set()
+    holdings = {(person, path) for person, path in db.session.execute(terms)} if rows else set()
 
-    def in_office(part: MediationPart, key: bytes | None, path: str) -> bool:
+    def is_in_office(part: MediationPart, key: bytes | None, path: str) -> bool:
         """Return whether the mediator still holds a mediating role for the area at `path`."""
         person = sealing.opened(key, part.person)["person"]
-        return any((person, above) in held for above in people.list_ancestor_paths(path))
+        return any((person, above) in holdings for above in people.list_ancestor_paths(path))
 
-    return [part for part, key, path in rows if not in_office(part, key, path)]
+    return [part for part, key, path in rows if not is_in_office(part, key, path)]
 
 
 # Legal questions
@@ -219,10 +236,10 @@ def question(by: Actor, token: str) -> tuple[LegalQuestion, Place]:
     """
     query = select(LegalQuestion, Place).join(Place, Place.id == LegalQuestion.place_id)
     row = require_found(db.session.execute(query.where(LegalQuestion.token == token)).first(), rules.NO_CASE)
-    asked, place = row[0], row[1]
-    theirs = asked.who == sealing.hash_person_id(by.id) or by.holds(COUNSEL, place.path)
-    require(theirs and asked.key is not None, rules.NO_CASE)
-    return asked, place
+    legal_question, place = row[0], row[1]
+    can_read = legal_question.who == sealing.hash_person_id(by.id) or by.holds(COUNSEL, place.path)
+    require(can_read and legal_question.key is not None, rules.NO_CASE)
+    return legal_question, place
 
 
 def questions(by: Actor, before: int = 0) -> paging.Page[LegalQuestion]:
@@ -252,8 +269,8 @@ def kept_too_long(now: Moment) -> ColumnElement[bool]:
     """Build the SQL condition for legal questions past their retention period that an earlier release left without
     an erasure deadline.
     """
-    kept = LegalQuestion.due_at.is_(None) & LegalQuestion.key.is_not(None)
-    return kept & (LegalQuestion.asked_at <= now - rules.FORGOTTEN)
+    has_no_expiry = LegalQuestion.due_at.is_(None) & LegalQuestion.key.is_not(None)
+    return has_no_expiry & (LegalQuestion.asked_at <= now - rules.FORGOTTEN)
 
 
 # Public statistics
@@ -280,5 +297,5 @@ def answered(place_id: int, until: datetime) -> tuple[int, int]:
     query = select(func.count(), func.count().filter(LegalQuestion.late)).where(
         LegalQuestion.place_id == place_id, LegalQuestion.answered_at < until
     )
-    whole, late = db.session.execute(query).one()
-    return rules.shown(whole), rules.shown(late)
+    total, late = db.session.execute(query).one()
+    return rules.shown(total), rules.shown(late)

@@ -167,8 +167,8 @@ def outcome(state: str) -> str:
 
 def chosen(candidates: Mapping[int, int], near: set[int]) -> int | None:
     """Return the least busy candidate mediator who is not in `near` (those with a conflict of interest), or None."""
-    free = sorted((busy, person) for person, busy in candidates.items() if person not in near)
-    return free[0][1] if free else None
+    eligible = sorted((caseload, person) for person, caseload in candidates.items() if person not in near)
+    return eligible[0][1] if eligible else None
 
 
 def accepted(acts: Sequence[str]) -> bool:

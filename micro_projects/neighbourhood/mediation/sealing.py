@@ -36,8 +36,8 @@ def opened(key: bytes | None, sealed: bytes | None) -> dict[str, Any]:
     """
     if key is None or sealed is None:
         return {}
-    found: dict[str, Any] = json.loads(people.vault().open(key, BOUND, sealed))
-    return found
+    payload: dict[str, Any] = json.loads(people.vault().open(key, BOUND, sealed))
+    return payload
 
 
 def hash_person_id(person_id: int) -> bytes:

@@ -115,10 +115,10 @@ def leave(by: Actor, case: Case, now: datetime) -> None:
     permit(by, "mediation.speak", 0, "")
     require(case.mine.part in rules.PARTIES, rules.NOT_NOW)
     note(case.mediation, "leave", by.id, now)
-    told = _readers(case) - {by.id}
+    recipients = _readers(case) - {by.id}
     case.mediation.code = None
     step(case.mediation, "withdraw", now)
-    notifications.tell(told, now)
+    notifications.tell(recipients, now)
 
 
 def fail(by: Actor, case: Case, text: str, now: datetime) -> None:
@@ -139,28 +139,28 @@ def keep_time(by: Actor, mediation: Mediation, now: datetime) -> None:
         mediation.key, mediation.due_at = None, None  # makes the case unreadable
         journal.write_audit_entry(UNNAMED, "mediation.forget", Subject("mediation", mediation.id), now)
         return
-    case = Case(mediation, there := queries.parts(mediation.id), there[0])
-    told = _readers(case)
+    case = Case(mediation, participants := queries.parts(mediation.id), participants[0])
+    recipients = _readers(case)
     if mediation.state == "signing":
         step(mediation, "reopen", now, now + rules.TO_TALK)
     elif mediation.state == "agreed":
         _ask_anew(case)
         step(mediation, "ask", now, now + rules.TO_SAY)
-        told = set(case.people("mediator") if case.is_in_person else case.people(*rules.PARTIES))
+        recipients = set(case.people("mediator") if case.is_in_person else case.people(*rules.PARTIES))
     elif mediation.state == "asked":
         step(mediation, "rest", now)
     else:
         mediation.code = None
         step(mediation, "lapse", now)
     notifications.tell(
-        told, now, notifications.EXPIRED if mediation.state == "lapsed" else notifications.WAITS
+        recipients, now, notifications.EXPIRED if mediation.state == "lapsed" else notifications.WAITS
     )
 
 
 def _require_asked(case: Case, state: str) -> None:
     """Raise `Refused` unless the case is in `state` and the viewer is a party who has not answered yet."""
-    asked = case.mine.part in rules.PARTIES and case.mine.said is None and not case.is_in_person
-    require(case.mediation.state == state and asked, rules.NOT_NOW)
+    must_answer = case.mine.part in rules.PARTIES and case.mine.said is None and not case.is_in_person
+    require(case.mediation.state == state and must_answer, rules.NOT_NOW)
 
 
 def _ask_anew(case: Case) -> None:

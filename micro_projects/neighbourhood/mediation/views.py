@@ -33,9 +33,9 @@ from micro_projects.web.transactions import begin_create
 
 def secret_page(template: str, **facts: Any) -> Any:
     """Render a mediation template with ``Cache-Control: no-store``."""
-    answer = make_response(render_template(f"neighbourhood/mediation/{template}", rules=rules, **facts))
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+    response = make_response(render_template(f"neighbourhood/mediation/{template}", rules=rules, **facts))
+    response.headers["Cache-Control"] = "no-store"
+    return response
 
 
 @bp.get("/c/<place>/mediation")
@@ -65,15 +65,15 @@ def private() -> Any:
 
 def _private(form: forms.Invitation, refused: Refused | None = None) -> Any:
     """Render the current user's confidential cases with the invitation form and any error."""
-    who = get_actor()
-    community = db.session.get(Place, who.rolls[0].place_id) if who.rolls else None
+    actor = get_actor()
+    community = db.session.get(Place, actor.rolls[0].place_id) if actor.rolls else None
     return secret_page(
         "private.html",
         place=community,
         form=form,
         extra=format_refusal_lines(refused),
-        mediations=queries.mine(who.id, paging.after_id("cases")),
-        questions=queries.questions(who, paging.after_id("questions")),
+        mediations=queries.mine(actor.id, paging.after_id("cases")),
+        questions=queries.questions(actor, paging.after_id("questions")),
     )
 
 
@@ -86,9 +86,9 @@ def answer_invitation() -> Any:
         form,
         lambda at: actions.answer_invitation(get_actor(), form.code.data, form.willing.data == "yes", at),
         lambda refused: _private(form, refused),
-        lambda made: (
-            url_for("neighbourhood.mediation_case", token=made.token)
-            if made.state != "refused"
+        lambda case: (
+            url_for("neighbourhood.mediation_case", token=case.token)
+            if case.state != "refused"
             else url_for("neighbourhood.private")
         ),
     )
@@ -118,10 +118,10 @@ def request_mediation_post(place: str) -> Any:
             resident=resident.entry if resident else None,
         ),
         lambda refused: _render_request(community, form, refused),
-        lambda made: (
+        lambda case: (
             url_for("neighbourhood.request_mediation", place=place, sent=1)
             if form.resident.data
-            else url_for("neighbourhood.mediation_case", token=made.token)
+            else url_for("neighbourhood.mediation_case", token=case.token)
         ),
         ahead=lambda: still_helped(form.resident.data),
         within=begin_create,
@@ -130,7 +130,9 @@ def request_mediation_post(place: str) -> Any:
 
 def _render_request(place: Place, form: forms.Request, refused: Refused | None = None) -> Any:
     """Render the request form, naming the mediators so that the applicant knows who would read it."""
-    mediators = people.names([one.person_id for one in people.holders(place.path, now(), rules.OFFICES)])
+    mediators = people.names(
+        [holder.person_id for holder in people.holders(place.path, now(), rules.OFFICES)]
+    )
     return secret_page(
         "request.html",
         place=place,
@@ -149,31 +151,31 @@ def mediation_case(token: str) -> Any:
     return _page(token)
 
 
-def _page(token: str, refused: Refused | None = None, **sent: Any) -> Any:
+def _page(token: str, refused: Refused | None = None, **submitted_forms: Any) -> Any:
     """Render a mediation's history with the forms available to the viewer."""
     case = queries.case(get_actor(), token)
-    row, mine = case.mediation, case.mine
-    course = queries.course(case)
-    party = mine.part in rules.PARTIES
-    record_version(_questions(course))
+    row, own_part = case.mediation, case.mine
+    history = queries.course(case)
+    is_party = own_part.part in rules.PARTIES
+    record_version(_questions(history))
     return secret_page(
         "mediation.html",
         case=row,
-        party=party,
-        course=course,
-        code=base32.grouped(course[0].code, rules.CODE_GROUP) if row.state == "requested" else "",
-        asked=party and mine.said is None and not case.is_in_person,
+        party=is_party,
+        course=history,
+        code=base32.grouped(history[0].code, rules.CODE_GROUP) if row.state == "requested" else "",
+        asked=is_party and own_part.said is None and not case.is_in_person,
         in_person=case.is_in_person,
-        proposed=next((line.by for line in reversed(course) if line.act == "propose"), ""),
+        proposed=next((line.by for line in reversed(history) if line.act == "propose"), ""),
         extra=format_refusal_lines(refused),
-        told=next(iter(sent), ""),
-        forms=_forms(case) | sent,
+        told=next(iter(submitted_forms), ""),
+        forms=_forms(case) | submitted_forms,
     )
 
 
-def _questions(course: Sequence[queries.Line]) -> int:
+def _questions(history: Sequence[queries.Line]) -> int:
     """Count the mediators and agreements proposed so far; used as the case's version for optimistic locking."""
-    return sum(line.act in ("propose", "draft", "signed") for line in course)
+    return sum(line.act in ("propose", "draft", "signed") for line in history)
 
 
 def _forms(case: Case) -> dict[str, Any]:
@@ -183,12 +185,12 @@ def _forms(case: Case) -> dict[str, Any]:
         return {"consent": forms.Consent()}
     if state != "talking":
         return {}
-    own = {
+    mediator_forms = {
         "sitting": forms.Sitting(prefix="at-"),
         "draft": forms.Agreement(prefix="as-"),
         "fail": forms.Failure(prefix="no-"),
     }
-    return {"say": forms.Say()} | (own if mediates else {})
+    return {"say": forms.Say()} | (mediator_forms if mediates else {})
 
 
 def _yes() -> bool:
@@ -198,30 +200,30 @@ def _yes() -> bool:
     return answer == "yes"
 
 
-def _step(token: str, do: Callable[[Case, datetime], None], form: Any = None, name: str = "") -> Any:
-    """Run `do` on the mediation with this token in a write transaction, then redirect to its page.
+def _step(token: str, action: Callable[[Case, datetime], None], form: Any = None, name: str = "") -> Any:
+    """Run `action` on the mediation with this token in a write transaction, then redirect to its page.
 
     On error, re-render the page with `form` under `name`.
     """
     return handle_form(
         form,
-        lambda at: do(queries.case(get_actor(), token), at),
+        lambda at: action(queries.case(get_actor(), token), at),
         lambda refused: _page(token, refused, **({name: form} if name else {})),
         url_for("neighbourhood.mediation_case", token=token),
     )
 
 
-def _answer(token: str, give: Callable[[Actor, Case, bool, datetime], None]) -> Any:
-    """Handle a party's yes/no answer in a mediation by calling `give`, unless the proposed mediator or agreement
+def _answer(token: str, record_answer: Callable[[Actor, Case, bool, datetime], None]) -> Any:
+    """Handle a party's yes/no answer in a mediation by calling `record_answer`, unless the proposed mediator or agreement
     changed since the page was loaded.
     """
 
-    def do(case: Case, at: datetime) -> None:
+    def answer_if_unchanged(case: Case, at: datetime) -> None:
         """Check that the question is unchanged and record the answer."""
         require_unchanged(_questions(queries.course(case)))
-        give(get_actor(), case, _yes(), at)
+        record_answer(get_actor(), case, _yes(), at)
 
-    return _step(token, do)
+    return _step(token, answer_if_unchanged)
 
 
 @bp.post("/mediations/<token>/mediator")
@@ -287,12 +289,12 @@ def draft_agreement(token: str) -> Any:
     """Submit the mediator's draft agreement for signing."""
     form = forms.Agreement(prefix="as-")
 
-    def do(case: Case, at: datetime) -> None:
+    def save_draft(case: Case, at: datetime) -> None:
         """Save the draft agreement from the form."""
         until: date = form.until.data
         talking.draft(get_actor(), case, form.text.data, until, at)
 
-    return _step(token, do, form, "draft")
+    return _step(token, save_draft, form, "draft")
 
 
 @bp.post("/mediations/<token>/agreement/answer")

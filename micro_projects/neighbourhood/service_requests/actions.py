@@ -61,12 +61,19 @@ def report(
     """
     require(topic in rules.TOPICS, rules.NO_TOPIC)
     text = clean_public_text(text)
-    who = speaking(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
-    firm_id = _warrants(about, now)
-    made = _register(about, rules.kind_of(topic, firm_id is not None), topic, who.reporter.id, firm_id, now)
-    take_down(made, who, text, photo, now)
-    _dispatch(made, now)
-    return made
+    reporting = speaking(by, about.place_id, about.path, pack_of(about), now, stranger, resident)
+    contractor_id = _warrants(about, now)
+    service_request = _register(
+        about,
+        rules.kind_of(topic, contractor_id is not None),
+        topic,
+        reporting.reporter.id,
+        contractor_id,
+        now,
+    )
+    take_down(service_request, reporting, text, photo, now)
+    _dispatch(service_request, now)
+    return service_request
 
 
 class Speaking(NamedTuple):
@@ -90,8 +97,8 @@ def speaking(
     the text is public at once). A `stranger`, who has no account, gets a person record and tracking code.
     """
     permit(by, "matter.report", place_id, path)
-    helped = resident is not None or stranger is not None
-    helper = by if helped and by.person_id is not None else None
+    is_assisted = resident is not None or stranger is not None
+    helper = by if is_assisted and by.person_id is not None else None
     if helper is not None:
         permit(by, "matter.help", place_id, path)
     reporter = _introduce(by, stranger, now) if stranger is not None else _of_roll(resident) or by
@@ -104,21 +111,21 @@ def take_down(made: Matter, who: Speaking, text: str, photo: Prepared | None, no
     """Store the reporter's text and photo as the first history entry of the service request `made`, register it for
     moderation and write the audit entry.
     """
-    reporter, helper, shown = who
+    reporter, helper, is_public = who
     made.helper_id = helper.id if helper else None
     alt = " ".join(text.split())  # the report doubles as the photo's alt text
     file = (
-        attach_file(reporter, photo, made.ref, made.place_id, made.path, alt, now, public=shown)
+        attach_file(reporter, photo, made.ref, made.place_id, made.path, alt, now, public=is_public)
         if photo
         else None
     )
-    turn = add_history_entry(
-        made, "report", reporter, now, text, file_id=file.id if file else None, helper=helper, shown=shown
+    entry = add_history_entry(
+        made, "report", reporter, now, text, file_id=file.id if file else None, helper=helper, shown=is_public
     )
-    conduct_actions.register_contribution("matter", turn.id, reporter.id, made.place_id, now)
-    behalf = reporter.id if helper else None
+    conduct_actions.register_contribution("matter", entry.id, reporter.id, made.place_id, now)
+    on_behalf_of = reporter.id if helper else None
     journal.write_audit_entry(
-        helper or reporter, "matter.report", made.ref, now, on_behalf_of=behalf, kind=made.kind
+        helper or reporter, "matter.report", made.ref, now, on_behalf_of=on_behalf_of, kind=made.kind
     )
 
 
@@ -128,11 +135,13 @@ def open_unsolved(project: Project, by: Actor, now: datetime) -> None:
     """
     if queries.has_open(project.id, "unsolved"):
         return
-    made = _register(project, "unsolved", "other", _wanted_by(project), None, now)
-    add_history_entry(made, "report", CLOCK_ACTOR, now)
-    journal.write_audit_entry(by, "matter.report", made.ref, now, kind=made.kind)
-    _dispatch(made, now)
-    notifications.notify_about_request([made.reporter_id], notifications.UNSOLVED, made, now)
+    service_request = _register(project, "unsolved", "other", _wanted_by(project), None, now)
+    add_history_entry(service_request, "report", CLOCK_ACTOR, now)
+    journal.write_audit_entry(by, "matter.report", service_request.ref, now, kind=service_request.kind)
+    _dispatch(service_request, now)
+    notifications.notify_about_request(
+        [service_request.reporter_id], notifications.UNSOLVED, service_request, now
+    )
 
 
 def _wanted_by(project: Project) -> int:
@@ -150,8 +159,8 @@ def _wanted_by(project: Project) -> int:
         return project.author_id
     origin = db.session.get_one(Matter, proposal.copied_from_id)
     reporters = (origin.reporter_id, *sorted(queries.reporters(origin)))
-    able = logins(reporters)
-    return next((one for one in reporters if one in able), project.author_id)
+    with_login = logins(reporters)
+    return next((reporter_id for reporter_id in reporters if reporter_id in with_login), project.author_id)
 
 
 def clean_public_text(text: str) -> str:
@@ -163,10 +172,10 @@ def clean_public_text(text: str) -> str:
     return text
 
 
-def _introduce(by: Actor, stranger: Stranger, now: datetime) -> Actor:
+def _introduce(by: Actor, guest: Stranger, now: datetime) -> Actor:
     """Create a person with a tracking code and encrypted name and contact details; return them as an actor."""
     code = base32.generate_code(rules.CODE_LENGTH)
-    person = people_actions.add_person(by, stranger.name, now, contact=stranger.contact, follow_code=code)
+    person = people_actions.add_person(by, guest.name, now, contact=guest.contact, follow_code=code)
     return Actor(person.id, person.public_name)
 
 
@@ -177,36 +186,36 @@ def _of_roll(resident: RollEntry | None) -> Actor | None:
     return Actor(resident.person_id, people.names([resident.person_id])[resident.person_id])
 
 
-def _warrants(about: Project, now: datetime) -> int | None:
+def _warrants(project: Project, now: datetime) -> int | None:
     """Return the id of the contractor whose warranty covers the project today, or None."""
-    covered = rules.in_warranty(about.in_use_on, about.retention_until, now.astimezone(ZONE).date())
-    contract = projects.newest_contract(about.id) if covered else None
+    covered = rules.in_warranty(project.in_use_on, project.retention_until, now.astimezone(ZONE).date())
+    contract = projects.newest_contract(project.id) if covered else None
     return contract.contractor_id if contract else None
 
 
 def _register(
-    about: Project, kind: str, topic: str, reporter_id: int, firm_id: int | None, now: datetime
+    project: Project, kind: str, topic: str, reporter_id: int, contractor_id: int | None, now: datetime
 ) -> Matter:
     """Allocate a code and insert a service request about a project."""
-    code = f"{about.code}-M{queries.next_number(about.id)}"
-    subject = journal.new_subject("matter", code, about.place_id, about.path, about.cycle_id)
+    code = f"{project.code}-M{queries.next_number(project.id)}"
+    subject = journal.new_subject("matter", code, project.place_id, project.path, project.cycle_id)
     return register(
         subject,
         now,
-        about_id=about.id,
+        about_id=project.id,
         about_kind="project",
-        about_code=about.code,
-        about_title=about.title,
+        about_code=project.code,
+        about_title=project.title,
         kind=kind,
         topic=topic,
-        firm_id=firm_id if kind == "defect" else None,
+        firm_id=contractor_id if kind == "defect" else None,
         reporter_id=reporter_id,
     )
 
 
 def register(subject: SubjectRow, now: datetime, **known: Any) -> Matter:
     """Insert and return a service request in its initial state (立案), with `known` as column values."""
-    made = Matter(
+    service_request = Matter(
         id=subject.id,
         subject=subject,
         office="worker",  # until it is dispatched
@@ -219,14 +228,14 @@ def register(subject: SubjectRow, now: datetime, **known: Any) -> Matter:
         state_since=now,
         **known,
     )
-    db.session.add(made)
+    db.session.add(service_request)
     db.session.flush()
-    return made
+    return service_request
 
 
-def _dispatch(matter: Matter, now: datetime) -> None:
+def _dispatch(service_request: Matter, now: datetime) -> None:
     """Dispatch a service request to the role responsible for its kind and topic."""
-    dispatch(matter, rules.falls_to(matter.kind, matter.topic), now)
+    dispatch(service_request, rules.falls_to(service_request.kind, service_request.topic), now)
 
 
 def dispatch(matter: Matter, office: str, now: datetime) -> None:

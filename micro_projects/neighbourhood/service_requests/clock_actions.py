@@ -31,25 +31,45 @@ def note_all_overdue(by: Actor, matters: Sequence[Matter], now: datetime) -> Non
     first = matters[0]
     place = places.by_id(first.place_id)  # keeps it in the session for the log entries below
     permit(by, "matter.note_overdue", place.id, first.path)
-    require(all(one.state == "dispatched" and _is_due(one, now) for one in matters), rules.NOT_DUE)
+    require(
+        all(
+            service_request.state == "dispatched" and _is_due(service_request, now)
+            for service_request in matters
+        ),
+        rules.NOT_DUE,
+    )
     office, until, reporters = first.office, first.due_at, queries.reporters_of(matters)
     assert until is not None
-    db.session.add_all(turn(one, "overdue", by, now) for one in matters)
-    for one in matters:
-        one.overdue_at = one.overdue_at or now
+    db.session.add_all(turn(service_request, "overdue", by, now) for service_request in matters)
+    for service_request in matters:
+        service_request.overdue_at = service_request.overdue_at or now
     assign_all(matters, rules.ABOVE[office], now, reporters)
     with many(), batch_notifications():
-        for one in matters:
-            journal.write_audit_entry(by, "matter.overdue", one.ref, now, was=office, office=one.office)
-            notifications.notify_about_request(
-                reporters[one.id], notifications.ON if one.office != office else notifications.STILL, one, now
+        for service_request in matters:
+            journal.write_audit_entry(
+                by, "matter.overdue", service_request.ref, now, was=office, office=service_request.office
             )
-            disclosing.overdue(one, office, until, now)
+            notifications.notify_about_request(
+                reporters[service_request.id],
+                notifications.ON if service_request.office != office else notifications.STILL,
+                service_request,
+                now,
+            )
+            disclosing.overdue(service_request, office, until, now)
     if office == "contractor":  # an ignored defect suspends the contractor
-        for one in matters:
-            assert one.about_id is not None
-            why = build_message(disclosing.OVERDUE[office], matter=one.code, due=until).chinese()
-            suspend(by, projects.by_id(one.about_id), "defect", why, now, known_at=one.reported_at)
+        for service_request in matters:
+            assert service_request.about_id is not None
+            reason = build_message(
+                disclosing.OVERDUE[office], matter=service_request.code, due=until
+            ).chinese()
+            suspend(
+                by,
+                projects.by_id(service_request.about_id),
+                "defect",
+                reason,
+                now,
+                known_at=service_request.reported_at,
+            )
 
 
 def ask_again(by: Actor, matter: Matter, now: datetime) -> None:
@@ -73,6 +93,6 @@ def rest(by: Actor, matter: Matter, now: datetime) -> None:
     disclosing.closed(matter, now)
 
 
-def _is_due(matter: Matter, now: datetime) -> bool:
+def _is_due(service_request: Matter, now: datetime) -> bool:
     """Return whether the service request's deadline has passed."""
-    return matter.due_at is not None and matter.due_at <= now
+    return service_request.due_at is not None and service_request.due_at <= now

@@ -16,12 +16,12 @@ from micro_projects.neighbourhood.service_requests.rules import HOLDING
 
 def open_defects(project_id: int) -> list[int]:
     """Return the ids of the defects that block the release of a project's retention."""
-    return [matter.id for matter in open_defect_rows(project_id)]
+    return [defect.id for defect in open_defect_rows(project_id)]
 
 
 def open_defect_rows(project_id: int) -> Sequence[Matter]:
     """Return the defect reports that block the release of a project's retention."""
-    return [matter for matter, _passed in defects_passed_on(project_id)]
+    return [defect for defect, _passed in defects_passed_on(project_id)]
 
 
 def defects_passed_on(project_id: int) -> list[tuple[Matter, datetime | None]]:
@@ -37,14 +37,21 @@ def _select_defects_passed_on(project_id: int) -> Select[Matter, datetime]:
     """Build the query for a project's open warranty defects, each with when it was last passed to the contractor
     or, for a danger, reported by the contractor itself.
     """
-    its, own = (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"), get_alias(Matter, "own")
-    passed = select(func.max(MatterTurn.at)).where(*its)
-    known = select(func.min(own.reported_at)).join(Contractor, Contractor.person_id == own.reporter_id)
-    known = known.where(Contractor.id == Matter.firm_id, Matter.topic == "danger")
-    known = known.where(or_(own.id == Matter.id, own.joined_id == Matter.id))
-    query = select(Matter, func.coalesce(passed.scalar_subquery(), known.scalar_subquery())).where(
-        Matter.about_id == project_id, Matter.kind == "defect", Matter.state.in_(HOLDING)
+    conditions, own_report = (
+        (MatterTurn.matter_id == Matter.id, MatterTurn.act == "pass_on"),
+        get_alias(Matter, "own"),
     )
+    passed_at = select(func.max(MatterTurn.at)).where(*conditions)
+    self_reported_at = select(func.min(own_report.reported_at)).join(
+        Contractor, Contractor.person_id == own_report.reporter_id
+    )
+    self_reported_at = self_reported_at.where(Contractor.id == Matter.firm_id, Matter.topic == "danger")
+    self_reported_at = self_reported_at.where(
+        or_(own_report.id == Matter.id, own_report.joined_id == Matter.id)
+    )
+    query = select(
+        Matter, func.coalesce(passed_at.scalar_subquery(), self_reported_at.scalar_subquery())
+    ).where(Matter.about_id == project_id, Matter.kind == "defect", Matter.state.in_(HOLDING))
     return query.order_by(Matter.id)
 
 
@@ -58,10 +65,10 @@ def firm_defects(firm_id: int) -> tuple[int, int, int]:
 def _select_firm_defects(firm_id: int) -> Select[int, int, int]:
     """Build the query for a contractor's reported, repaired and overdue defect counts."""
     late = _late("contractor")
-    mended = and_(
+    repaired = and_(
         Matter.answered_at.is_not(None), Matter.state.in_(("answered", "solved", "closed", "silent"))
     )
-    return select(func.count(), _sum(and_(mended, ~late)), _sum(late)).where(
+    return select(func.count(), _sum(and_(repaired, ~late)), _sum(late)).where(
         Matter.firm_id == firm_id, Matter.kind == "defect", Matter.joined_id.is_(None)
     )
 

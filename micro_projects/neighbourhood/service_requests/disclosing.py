@@ -50,10 +50,10 @@ assert set(CLOSED) == MACHINE.finals
 
 def opened(matter: Matter, now: datetime) -> None:
     """Log publicly that a service request was reported and dispatched."""
-    about = {"about": matter.about_code} if matter.about_id else {}
-    words = build_message(OPENED[matter.kind], **about, matter=matter.code, due=matter.due_at)
+    params = {"about": matter.about_code} if matter.about_id else {}
+    message = build_message(OPENED[matter.kind], **params, matter=matter.code, due=matter.due_at)
     project = {"project": matter.about_code} if matter.about_id else {}
-    _disclose("matter.opened", matter, words, now, **project, until=_until(matter))
+    _disclose("matter.opened", matter, message, now, **project, until=_until(matter))
 
 
 def answered(matter: Matter, now: datetime) -> None:
@@ -63,15 +63,15 @@ def answered(matter: Matter, now: datetime) -> None:
 
 def reopened(matter: Matter, now: datetime) -> None:
     """Log publicly that a service request was reopened because its reporter says it is unsolved."""
-    words = build_message(REOPENED, matter=matter.code, due=matter.due_at)
-    _disclose("matter.reopened", matter, words, now, until=_until(matter), reopened=matter.reopened)
+    message = build_message(REOPENED, matter=matter.code, due=matter.due_at)
+    _disclose("matter.reopened", matter, message, now, until=_until(matter), reopened=matter.reopened)
 
 
 def closed(matter: Matter, now: datetime, other: str = "") -> None:
     """Log publicly how a service request ended; `other` is the code of the request it was merged into."""
-    more = {"other": other} if other else {}
-    words = build_message(CLOSED[matter.state], matter=matter.code, **more)
-    _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=other or None)
+    params = {"other": other} if other else {}
+    message = build_message(CLOSED[matter.state], matter=matter.code, **params)
+    _disclose("matter.closed", matter, message, now, state=matter.state, joined_to=other or None)
 
 
 def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
@@ -79,20 +79,20 @@ def costly(matter: Matter, now: datetime, *, throughout: bool = True) -> None:
 
     `throughout` is false if the proposal period does not cover that whole time.
     """
-    words = build_message(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
-    _disclose("matter.costly", matter, words, now, until=_until(matter))
+    message = build_message(COSTLY if throughout else COSTLY_WHILE, matter=matter.code, due=matter.due_at)
+    _disclose("matter.costly", matter, message, now, until=_until(matter))
 
 
 def proposed(matter: Matter, now: datetime, *, by_council: bool = False) -> None:
     """Log publicly that a service request became a proposal, without identifying the still private draft."""
-    words = build_message(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
-    _disclose("matter.proposed", matter, words, now)
+    message = build_message(PROPOSED_TO_COUNCIL if by_council else PROPOSED, matter=matter.code)
+    _disclose("matter.proposed", matter, message, now)
 
 
 def resumed(matter: Matter, now: datetime) -> None:
     """Log publicly that handling of a service request resumed because no project resulted."""
-    words = build_message(RESUMED, matter=matter.code, due=matter.due_at)
-    _disclose("matter.resumed", matter, words, now, until=_until(matter))
+    message = build_message(RESUMED, matter=matter.code, due=matter.due_at)
+    _disclose("matter.resumed", matter, message, now, until=_until(matter))
 
 
 def built(
@@ -105,26 +105,26 @@ def built(
     by_office: bool = False,
 ) -> None:
     """Log publicly that a service request was closed because its proposal became a project."""
-    chosen = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
-    words = build_message(ORDERED if urgent else chosen, matter=matter.code, proposal=proposal)
-    _disclose("matter.closed", matter, words, now, state=matter.state, joined_to=None, became=proposal)
+    template = BUILT_BY_OFFICE if by_office else BUILT_BY_COUNCIL if by_council else CLOSED["built"]
+    message = build_message(ORDERED if urgent else template, matter=matter.code, proposal=proposal)
+    _disclose("matter.closed", matter, message, now, state=matter.state, joined_to=None, became=proposal)
 
 
 @renamed(held="office")
 def overdue(matter: Matter, office: str, until: datetime, now: datetime) -> None:
     """Log publicly that the role `office` missed the deadline `until`, and who holds the request now."""
     facts = {"until": until.isoformat(), "passed_to": matter.office if matter.office != office else None}
-    words = build_message(OVERDUE[office], matter=matter.code, due=until)
-    _disclose("matter.overdue", matter, words, now, **facts, held_by=office)
+    message = build_message(OVERDUE[office], matter=matter.code, due=until)
+    _disclose("matter.overdue", matter, message, now, **facts, held_by=office)
 
 
-def _until(matter: Matter) -> str:
+def _until(service_request: Matter) -> str:
     """Return the service request's deadline as an ISO string."""
-    assert matter.due_at is not None, "a matter that is dispatched has its limit"
-    return matter.due_at.isoformat()
+    assert service_request.due_at is not None, "a matter that is dispatched has its limit"
+    return service_request.due_at.isoformat()
 
 
 def _disclose(kind: str, matter: Matter, words: Sentence, now: datetime, **facts: Any) -> None:
     """Write a public log entry about a service request, adding its code, kind and assigned role to `facts`."""
-    known = {"matter": matter.code, "kind": matter.kind, "held_by": matter.office}
-    disclose_about(matter, kind, words, at=now, facts={**known, **facts})
+    common_facts = {"matter": matter.code, "kind": matter.kind, "held_by": matter.office}
+    disclose_about(matter, kind, words, at=now, facts={**common_facts, **facts})

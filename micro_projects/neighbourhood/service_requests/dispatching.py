@@ -43,26 +43,33 @@ def assign_all(
     `reporters` holds person ids by request id. With `anew` false, the deadline does not restart if the role is
     unchanged. Large batches send one summary notification.
     """
-    first, limits = matters[0], dict[str, datetime]()
-    found = queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None)
-    told: dict[int, int] = {}
-    for matter in matters:
-        aside = apart(matter, found.names, reporters[matter.id])
-        was, until = matter.office, matter.due_at
-        matter.office = rules.first_free(office, found.by_office, aside)
-        if matter.office not in limits:
-            limits[matter.office] = due_after(now, _days(matter))
-        matter.due_at = limits[matter.office]
-        if not anew and matter.office == was and until is not None:
-            matter.due_at = min(matter.due_at, max(until, due_after(matter.state_since, _days(matter))))
-        holds = found.by_office.get(matter.office, frozenset()) - aside
+    first, deadlines = matters[0], dict[str, datetime]()
+    holders = queries.holders(first.path, first.firm_id, now, in_grid=first.grid_id is not None)
+    counts_by_person: dict[int, int] = {}
+    for service_request in matters:
+        recused = apart(service_request, holders.names, reporters[service_request.id])
+        previous_office, until = service_request.office, service_request.due_at
+        service_request.office = rules.first_free(office, holders.by_office, recused)
+        if service_request.office not in deadlines:
+            deadlines[service_request.office] = due_after(now, _days(service_request))
+        service_request.due_at = deadlines[service_request.office]
+        if not anew and service_request.office == previous_office and until is not None:
+            service_request.due_at = min(
+                service_request.due_at,
+                max(until, due_after(service_request.state_since, _days(service_request))),
+            )
+        handlers = holders.by_office.get(service_request.office, frozenset()) - recused
         if len(matters) > rules.ONE_BY_ONE:
-            told |= {person: told.get(person, 0) + 1 for person in holds}
+            counts_by_person |= {person: counts_by_person.get(person, 0) + 1 for person in handlers}
         else:
-            notifications.notify_about_request(holds, notifications.TO_ANSWER, matter, now)
-            copied = found.by_office.get(rules.copied(matter.office, matter.kind), frozenset())
-            notifications.notify_about_request(copied - aside - holds, notifications.TO_KNOW, matter, now)
-    for person, number in told.items():
+            notifications.notify_about_request(handlers, notifications.TO_ANSWER, service_request, now)
+            copied = holders.by_office.get(
+                rules.copied(service_request.office, service_request.kind), frozenset()
+            )
+            notifications.notify_about_request(
+                copied - recused - handlers, notifications.TO_KNOW, service_request, now
+            )
+    for person, number in counts_by_person.items():
         notifications.many(person, number, now)
     db.session.flush()
 
@@ -72,49 +79,49 @@ def invite(matter: Matter, office: str, by: Actor, now: datetime) -> bool:
 
     Return False, doing nothing, if that falls to the role already handling the request.
     """
-    found = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
-    aside = apart(matter, found.names)
-    office = rules.first_free(office, found.by_office, aside)
+    holders = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
+    recused = apart(matter, holders.names)
+    office = rules.first_free(office, holders.by_office, recused)
     if office != matter.office:  # otherwise the current handler does everything
         add_history_entry(matter, "invite", by, now, office=office)
         notifications.notify_about_request(
-            found.by_office.get(office, frozenset()) - aside, notifications.TO_HELP, matter, now
+            holders.by_office.get(office, frozenset()) - recused, notifications.TO_HELP, matter, now
         )
     return office != matter.office
 
 
-def _days(matter: Matter) -> int:
+def _days(service_request: Matter) -> int:
     """Return the working days allowed for an answer: from the duty list unless dangerous, otherwise from the cycle
     rules.
     """
-    duty = lists.line(matter.line_id) if matter.topic != "danger" else None
+    duty = lists.line(service_request.line_id) if service_request.topic != "danger" else None
     if duty is not None and duty.days is not None:
         return duty.days
-    pack = pack_of(matter)
-    return rules.days(matter.office, matter.topic, pack.matter_days, pack.defect_days)
+    ruleset = pack_of(service_request)
+    return rules.days(service_request.office, service_request.topic, ruleset.matter_days, ruleset.defect_days)
 
 
 def apart(matter: Matter, names: Mapping[int, str], reporters: set[int] | None = None) -> set[int]:
     """Return the ids of people recused from a service request: its reporters and, for integrity complaints, anyone
     named or interested.
     """
-    aside = set(queries.reporters(matter) if reporters is None else reporters)
+    recused = set(queries.reporters(matter) if reporters is None else reporters)
     if matter.topic == "honesty":
-        words = queries.complained(matter)
-        aside |= {person for person, name in names.items() if concerned(words, {name})}
-        aside |= (
+        complaint = queries.complained(matter)
+        recused |= {person for person, name in names.items() if concerned(complaint, {name})}
+        recused |= (
             journal_hooks.find_interested_people(matter.about_kind, matter.about_id)
             if matter.about_id
             else set()
         )
-    return aside
+    return recused
 
 
 def require_somebody_left(matter: Matter, joining: set[int], now: datetime) -> None:
     """Raise `Refused` if recusing the people in `joining` would leave nobody in the assigned role to answer."""
     if matter.state == "dispatched":
-        found = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
-        free = found.by_office.get(matter.office, frozenset()) - apart(matter, found.names)
+        holders = queries.holders(matter.path, matter.firm_id, now, in_grid=matter.grid_id is not None)
+        free = holders.by_office.get(matter.office, frozenset()) - apart(matter, holders.names)
         require(not free or free - joining, rules.NOBODY_LEFT)
 
 
@@ -124,10 +131,10 @@ def handles(by: Actor | None, matter: Matter) -> bool:
         return False
     if matter.office == "contractor":
         assert matter.firm_id is not None
-        mine = award_queries.firm_person(matter.firm_id) == by.id
+        is_assigned = award_queries.firm_person(matter.firm_id) == by.id
     else:
-        mine = answers_as(by, matter.office, matter)
-    return mine and by.id not in apart(matter, {by.id: by.name})
+        is_assigned = answers_as(by, matter.office, matter)
+    return is_assigned and by.id not in apart(matter, {by.id: by.name})
 
 
 def answers_as(by: Actor, office: str, matter: Matter) -> bool:
@@ -136,7 +143,7 @@ def answers_as(by: Actor, office: str, matter: Matter) -> bool:
     ``grid`` means a worker of that exact grid.
     """
     if office == "grid":
-        return any(h.role == "worker" and h.path == matter.path for h in by.holdings)
+        return any(holding.role == "worker" and holding.path == matter.path for holding in by.holdings)
     return by.holds(frozenset({office}), matter.home)
 
 
@@ -157,10 +164,10 @@ def add_history_entry(
     Call it before the state transition, because triggers check the history. `office` names an assisting role
     instead of the assigned one.
     """
-    made = turn(matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office)
-    db.session.add(made)
+    entry = turn(matter, act, by, now, text, file_id=file_id, helper=helper, shown=shown, office=office)
+    db.session.add(entry)
     db.session.flush()
-    return made
+    return entry
 
 
 def turn(

@@ -28,21 +28,22 @@ def select_forgotten(ended: Moment) -> Select[int]:
     """Build a query for people known only by a tracking code whose service requests and objections all ended by
     `ended`.
     """
-    own = get_alias(Matter, "own")
-    needed = exists().where(
-        own.reporter_id == PersonSecret.person_id,
-        Matter.id == func.coalesce(own.joined_id, own.id),
+    own_request = get_alias(Matter, "own")
+    has_request = exists().where(
+        own_request.reporter_id == PersonSecret.person_id,
+        Matter.id == func.coalesce(own_request.joined_id, own_request.id),
         OPEN | (Matter.state_since > ended),
     )
-    objects = exists().where(
+    has_objection = exists().where(
         Objection.person_id == PersonSecret.person_id,
         Objection.state.in_(OPEN_STATES) | (Objection.state_since > ended),
     )
-    known = [
-        exists().where(one.person_id == PersonSecret.person_id) for one in (Account, RollEntry, RoleHolding)
+    registrations = [
+        exists().where(model.person_id == PersonSecret.person_id)
+        for model in (Account, RollEntry, RoleHolding)
     ]
-    strangers = select(PersonSecret.person_id).where(PersonSecret.kind.in_((FOLLOW_CODE, "objector")))
-    return strangers.where(~needed, ~objects, *(~one for one in known))
+    guests = select(PersonSecret.person_id).where(PersonSecret.kind.in_((FOLLOW_CODE, "objector")))
+    return guests.where(~has_request, ~has_objection, *(~is_registered for is_registered in registrations))
 
 
 def forgotten(now: datetime) -> Iterator[Due]:
@@ -53,8 +54,8 @@ def forgotten(now: datetime) -> Iterator[Due]:
 
 def forget(due: Due, now: datetime) -> None:
     """Erase the personal data of the person named by `due`, after checking it is still due."""
-    this = PersonSecret.person_id == int(due.key)
-    require_due(db.session.scalar(select_forgotten(now - KEPT).where(this)))
+    is_this_person = PersonSecret.person_id == int(due.key)
+    require_due(db.session.scalar(select_forgotten(now - KEPT).where(is_this_person)))
     forget_person(CLOCK_ACTOR, int(due.key), now)
 
 

@@ -150,4 +150,4 @@ class Join(Form):
     def __init__(self, *args: Any, others: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         """Build the form for merging a service request into one of `others`, given as (code, text) pairs."""
         super().__init__(*args, **kwargs)
-        self.other.choices = choices((code, f"{code} {words[:40]}") for code, words in others)
+        self.other.choices = choices((code, f"{code} {text[:40]}") for code, text in others)

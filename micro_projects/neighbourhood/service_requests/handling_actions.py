@@ -94,17 +94,19 @@ def firm_reported(matter: Matter) -> bool:
     )
 
 
-def _require_open(by: Actor, matter: Matter) -> None:
+def _require_open(by: Actor, service_request: Matter) -> None:
     """Raise `Refused` unless the actor handles the service request and it still awaits an answer."""
-    require(handles(by, matter), rules.NOT_YOURS)
-    MACHINE.target(matter.state, "answer")
+    require(handles(by, service_request), rules.NOT_YOURS)
+    MACHINE.target(service_request.state, "answer")
 
 
-def _hand(by: Actor, matter: Matter, act: str, office: str, now: datetime) -> None:
+def _hand(by: Actor, service_request: Matter, act: str, office: str, now: datetime) -> None:
     """Reassign the service request to the role `office` and write audit entry `act`."""
-    was = matter.office
-    assign(matter, office, now)
-    journal.write_audit_entry(by, act, matter.ref, now, was=was, office=matter.office)
+    previous_office = service_request.office
+    assign(service_request, office, now)
+    journal.write_audit_entry(
+        by, act, service_request.ref, now, was=previous_office, office=service_request.office
+    )
 
 
 def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
@@ -113,9 +115,9 @@ def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
     _require_open(by, matter)
     require(is_like(matter, other), rules.NOT_SAME)
     require(is_joinable(matter, other), rules.JOINED_LATER)
-    told = queries.reporters(matter)
+    reporter_ids = queries.reporters(matter)
     names = queries.holders(matter.path, None, now).names
-    require_somebody_left(other, apart(matter, names, told), now)
+    require_somebody_left(other, apart(matter, names, reporter_ids), now)
     add_history_entry(matter, "join", by, now, other.code)
     # Repoint earlier merges so that chains never form.
     db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=other.id))
@@ -123,7 +125,7 @@ def join(by: Actor, matter: Matter, other: Matter, now: datetime) -> None:
     apply_transition(matter, MACHINE, "join", by=by, at=now, other=other.code)
     matter.due_at = None
     db.session.flush()
-    notifications.notify_about_request(told, notifications.JOINED, matter, now)
+    notifications.notify_about_request(reporter_ids, notifications.JOINED, matter, now)
     disclosing.closed(matter, now, other.code)
     signals.watch(other, now)
 
@@ -150,17 +152,17 @@ def may_show(by: Actor | None, matter: Matter) -> bool:
     return by.holds(frozenset(offices), matter.path) and by.id not in apart(matter, {by.id: by.name})
 
 
-def _show(matter: Matter, now: datetime) -> int:
+def _show(service_request: Matter, now: datetime) -> int:
     """Publish the request's unreviewed history entries and their unhidden photos; return the number of entries."""
-    unseen = [turn for turn in queries.load_history(matter) if turn.shown_at is None]
-    hidden = conduct.hidden("matter", [turn.id for turn in unseen]) if unseen else {}
-    pictures = files.by_ids(turn.file_id for turn in unseen if turn.id not in hidden)
-    for turn in unseen:
-        turn.shown_at = now
+    unreviewed = [entry for entry in queries.load_history(service_request) if entry.shown_at is None]
+    hidden = conduct.hidden("matter", [entry.id for entry in unreviewed]) if unreviewed else {}
+    pictures = files.by_ids(entry.file_id for entry in unreviewed if entry.id not in hidden)
+    for entry in unreviewed:
+        entry.shown_at = now
     for picture in pictures.values():
         picture.public = True
     db.session.flush()
-    return len(unseen)
+    return len(unreviewed)
 
 
 def reveal(by: Actor, matter: Matter, now: datetime) -> tuple[str, str]:

@@ -29,13 +29,20 @@ def answer(code: str) -> Any:
     """Submit the handler's answer to a service request, or a progress update."""
     form = Answer()
 
-    def do(matter: Matter, at: datetime) -> None:
+    def save_answer(service_request: Matter, at: datetime) -> None:
         """Save the answer from the form."""
         show_text(form.text.data)
         save = actions.post_progress if form.progress.data else actions.answer
-        save(get_actor(), matter, form.text.data, at, photo=form.photo.prepared, alt=form.alt.data or "")
+        save(
+            get_actor(),
+            service_request,
+            form.text.data,
+            at,
+            photo=form.photo.prepared,
+            alt=form.alt.data or "",
+        )
 
-    return step(code, "answer", form, do)
+    return step(code, "answer", form, save_answer)
 
 
 @bp.post("/matters/<code>/return")
@@ -44,7 +51,10 @@ def send_back(code: str) -> Any:
     """Send a service request one level up, with a reason."""
     form = Reason(prefix="back-")
     return step(
-        code, "send_back", form, lambda matter, at: actions.send_back(get_actor(), matter, form.text.data, at)
+        code,
+        "send_back",
+        form,
+        lambda service_request, at: actions.send_back(get_actor(), service_request, form.text.data, at),
     )
 
 
@@ -54,7 +64,10 @@ def pass_on(code: str) -> Any:
     """Pass a service request to the contractor for repair."""
     form = Reason(prefix="on-")
     return step(
-        code, "pass_on", form, lambda matter, at: actions.pass_on(get_actor(), matter, form.text.data, at)
+        code,
+        "pass_on",
+        form,
+        lambda service_request, at: actions.pass_on(get_actor(), service_request, form.text.data, at),
     )
 
 
@@ -67,7 +80,9 @@ def join(code: str) -> Any:
         code,
         "join",
         form,
-        lambda matter, at: actions.join(get_actor(), matter, queries.matter(form.other.data), at),
+        lambda service_request, at: actions.join(
+            get_actor(), service_request, queries.matter(form.other.data), at
+        ),
     )
 
 
@@ -79,31 +94,37 @@ def step(
     With `public`, the log entries are previewed first. Errors re-render the page with the form under `name`.
     """
 
-    def as_shown(at: datetime) -> None:
+    def run_if_unchanged(at: datetime) -> None:
         """Run `do` unless a reporter has written more since the page was loaded."""
-        matter = queries.matter(code)
-        require_unchanged(queries.last_said(queries.load_history(matter)))
-        do(matter, at)
+        service_request = queries.matter(code)
+        require_unchanged(queries.last_said(queries.load_history(service_request)))
+        do(service_request, at)
 
     return handle_form(
         form,
-        as_shown,
+        run_if_unchanged,
         lambda refused: _page(code, **{name: form}, extra=format_refusal_lines(refused)),
         url_for("neighbourhood.matter", code=code),
         within=publish if public else begin_form_write,
     )
 
 
-def _page(code: str, **sent: Any) -> Any:
+def _page(code: str, **context: Any) -> Any:
     """Render the service request's page with the submitted form and errors in `sent`."""
-    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))
+    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **context))
 
 
 @bp.post("/matters/<code>/show")
 @allow("matter.show")
 def show(code: str) -> Any:
     """Publish the unreviewed text of a reporter without an account."""
-    return step(code, "show", None, lambda matter, at: actions.show(get_actor(), matter, at), public=False)
+    return step(
+        code,
+        "show",
+        None,
+        lambda service_request, at: actions.show(get_actor(), service_request, at),
+        public=False,
+    )
 
 
 @bp.post("/matters/<code>/contact")

@@ -32,36 +32,44 @@ def is_like(matter: Matter, other: Matter) -> bool:
     return db.session.scalar(_like(matter).where(Matter.id == other.id)) is not None
 
 
-def _keeps_limit_of(matter: Matter) -> ColumnElement[bool]:
-    """Build the SQL condition that merging the service request `matter` into another neither extends its deadline
+def _keeps_limit_of(service_request: Matter) -> ColumnElement[bool]:
+    """Build the SQL condition that merging the service request `service_request` into another neither extends its deadline
     nor takes a defect from its contractor.
     """
-    in_time = Matter.due_at <= matter.due_at if matter.due_at else false()
-    if matter.office == "contractor":
+    in_time = Matter.due_at <= service_request.due_at if service_request.due_at else false()
+    if service_request.office == "contractor":
         return and_(Matter.office == "contractor", Matter.state == "dispatched", in_time)
     return or_(Matter.state == "answered", in_time)
 
 
-def _like(matter: Matter) -> Select[Matter, str]:
-    """Build a query for open service requests with a subject, kind and topic compatible with `matter`."""
-    query = _with_words().where(Matter.id != matter.id, Matter.state.in_(HOLDING))
-    among_its_like = matter.topic == "honesty" or (matter.topic == "danger" and matter.office != "contractor")
-    query = query.where(Matter.topic == matter.topic if among_its_like else Matter.topic != "honesty")
-    if matter.topic == "honesty":  # another role, or whoever answered, may be the accused
-        query = query.where(Matter.office == matter.office, Matter.state == "dispatched")
-    if matter.about_id is None:
+def _like(service_request: Matter) -> Select[Matter, str]:
+    """Build a query for open service requests with a subject, kind and topic compatible with `service_request`."""
+    query = _with_words().where(Matter.id != service_request.id, Matter.state.in_(HOLDING))
+    needs_same_topic = service_request.topic == "honesty" or (
+        service_request.topic == "danger" and service_request.office != "contractor"
+    )
+    query = query.where(
+        Matter.topic == service_request.topic if needs_same_topic else Matter.topic != "honesty"
+    )
+    if service_request.topic == "honesty":  # another role, or whoever answered, may be the accused
+        query = query.where(Matter.office == service_request.office, Matter.state == "dispatched")
+    if service_request.about_id is None:
         query = query.join(SubjectRow, SubjectRow.id == Matter.id)
-        query = query.where(SubjectRow.place_id == matter.place_id, Matter.about_id.is_(None))
-        query = query.where(Matter.line_id.in_(same_lines(matter.line_id))) if matter.line_id else query
+        query = query.where(SubjectRow.place_id == service_request.place_id, Matter.about_id.is_(None))
+        query = (
+            query.where(Matter.line_id.in_(same_lines(service_request.line_id)))
+            if service_request.line_id
+            else query
+        )
     else:
-        query = query.where(Matter.about_id == matter.about_id)
-    if matter.about_id is not None and matter.kind != "concern":
-        query = query.where(Matter.kind == matter.kind)
+        query = query.where(Matter.about_id == service_request.about_id)
+    if service_request.about_id is not None and service_request.kind != "concern":
+        query = query.where(Matter.kind == service_request.kind)
     return query
 
 
 def _with_words() -> Select[Matter, str]:
     """Build a query for service requests with their report text, empty unless public."""
-    first = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
+    is_report = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
     public = and_(MatterTurn.shown_at.is_not(None), MatterTurn.id.not_in(conduct.hidden_ids("matter")))
-    return select(Matter, case((public, MatterTurn.text), else_="")).join(MatterTurn, first)
+    return select(Matter, case((public, MatterTurn.text), else_="")).join(MatterTurn, is_report)

@@ -70,7 +70,7 @@ def figures(place_id: int) -> list[Figures]:
 def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, int, int]:
     """Build the query that counts a community's service requests by kind and outcome."""
 
-    def n(condition: ColumnElement[bool]) -> ColumnElement[int]:
+    def count_matching(condition: ColumnElement[bool]) -> ColumnElement[int]:
         """Build a SQL aggregate counting the rows that match `condition`."""
         return func.sum(case((condition, 1), else_=0))
 
@@ -78,13 +78,13 @@ def _select_figures(place_id: int) -> Select[str, int, int, int, int, int, int, 
         select(
             Matter.kind,
             func.count(),
-            n(and_(Matter.answered_at.is_not(None), Matter.overdue_at.is_(None))),
-            n(SHOWN["solved"]),
-            n(Matter.reopened > 0),
-            n(Matter.state == "silent"),
-            n(Matter.state == "failed"),
-            n(SHOWN["open"]),
-            n(unseen()),
+            count_matching(and_(Matter.answered_at.is_not(None), Matter.overdue_at.is_(None))),
+            count_matching(SHOWN["solved"]),
+            count_matching(Matter.reopened > 0),
+            count_matching(Matter.state == "silent"),
+            count_matching(Matter.state == "failed"),
+            count_matching(SHOWN["open"]),
+            count_matching(unseen()),
         )
         .join(SubjectRow, SubjectRow.id == Matter.id)
         .where(SubjectRow.place_id == place_id, Matter.joined_id.is_(None), stands())
@@ -127,7 +127,7 @@ def of_subject(about_id: int, part: str, before: int, limit: int) -> Sequence[Li
 
 def of_reporter(person_id: int, before: int, limit: int) -> Sequence[Line]:
     """Return a page of a person's own service requests, newest first, including non-public text."""
-    return _lines(Matter.reporter_id == person_id, "", before, limit, own=True)
+    return _lines(Matter.reporter_id == person_id, "", before, limit, include_private=True)
 
 
 def at_counter(person_id: int, place_id: int, worker_id: int) -> Sequence[Matter]:
@@ -155,36 +155,45 @@ def knows_reporter(worker_id: int, matter: Matter) -> bool:
 @built_once
 def _at_counter(person_id: int, place_id: int, worker_id: int) -> Select[Matter]:
     """Build the query for a resident's open service requests that a worker may see."""
-    own = get_alias(Matter, "own")
-    authored = select(Project.id).where(Project.id == own.about_id, Project.author_id == person_id).exists()
-    theirs = select(func.coalesce(own.joined_id, own.id)).where(
-        own.reporter_id == person_id,
-        or_(own.helper_id.is_not(None), and_(own.kind == "unsolved", authored)),
-        or_(own.topic != "honesty", own.helper_id == worker_id),
+    own_request = get_alias(Matter, "own")
+    authored = (
+        select(Project.id).where(Project.id == own_request.about_id, Project.author_id == person_id).exists()
+    )
+    request_ids = select(func.coalesce(own_request.joined_id, own_request.id)).where(
+        own_request.reporter_id == person_id,
+        or_(own_request.helper_id.is_not(None), and_(own_request.kind == "unsolved", authored)),
+        or_(own_request.topic != "honesty", own_request.helper_id == worker_id),
     )
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = query.where(Matter.id.in_(theirs), SubjectRow.place_id == place_id, OPEN)
+    query = query.where(Matter.id.in_(request_ids), SubjectRow.place_id == place_id, OPEN)
     return query.order_by(Matter.state != "answered", Matter.id.desc())
 
 
 def _lines(
-    where: ColumnElement[bool], part: str, before: int, limit: int, own: bool = False
+    condition: ColumnElement[bool], status_filter: str, before: int, limit: int, include_private: bool = False
 ) -> Sequence[Line]:
-    """Return a page of service requests matching `where`, blanking non-public report text unless `own`."""
-    first = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
+    """Return a page of service requests matching `condition`, blanking non-public report text unless `include_private`."""
+    is_report = and_(MatterTurn.matter_id == Matter.id, MatterTurn.act == "report")
     query = (
         select(Matter, MatterTurn)
         .join(SubjectRow, SubjectRow.id == Matter.id)
-        .join(MatterTurn, first)
-        .where(where, *((SHOWN[part],) if part in SHOWN else ()), *((Matter.id < before,) if before else ()))
+        .join(MatterTurn, is_report)
+        .where(
+            condition,
+            *((SHOWN[status_filter],) if status_filter in SHOWN else ()),
+            *((Matter.id < before,) if before else ()),
+        )
         .order_by(Matter.id.desc())
         .limit(limit)
     )
     rows = [(row[0], row[1]) for row in db.session.execute(query)]
-    hidden = conduct.hidden("matter", [turn.id for _, turn in rows]) if rows else {}
+    hidden = conduct.hidden("matter", [entry.id for _, entry in rows]) if rows else {}
     return [
-        Line(matter, turn.text if own or (turn.shown_at and turn.id not in hidden) else "")
-        for matter, turn in rows
+        Line(
+            service_request,
+            entry.text if include_private or (entry.shown_at and entry.id not in hidden) else "",
+        )
+        for service_request, entry in rows
     ]
 
 

@@ -69,23 +69,37 @@ def speaker(matter: Matter) -> tuple[Actor | None, Actor | None]:
     """Return (reporter, assisting user) if the current browser session acts for a reporter of this service request;
     otherwise (None, None).
     """
-    me, followed = get_actor_or_none(), visiting.followed()
-    if me is None and followed is None:
+    actor, tracked_reporter = get_actor_or_none(), visiting.followed()
+    if actor is None and tracked_reporter is None:
         return None, None
-    if me is not None and (resident := request.values.get("resident")):
-        return _at_counter(matter, me, resident)
+    if actor is not None and (resident := request.values.get("resident")):
+        return _at_counter(matter, actor, resident)
     reporters = queries.reporters(matter)
-    if me is not None and me.person_id in reporters:
-        return me, None
-    return (followed, me) if followed is not None and followed.person_id in reporters else (None, None)
+    if actor is not None and actor.person_id in reporters:
+        return actor, None
+    return (
+        (tracked_reporter, actor)
+        if tracked_reporter is not None and tracked_reporter.person_id in reporters
+        else (None, None)
+    )
 
 
-def _at_counter(matter: Matter, me: Actor, resident: str) -> tuple[Actor | None, Actor | None]:
+def _at_counter(service_request: Matter, actor: Actor, resident: str) -> tuple[Actor | None, Actor | None]:
     """Return (reporter, assisting worker) for a resident served at the counter; both None if not permitted."""
-    who = helped(resident) if may(me, "matter.help", matter.place_id, matter.home) else None
-    if who is None or matter not in page_queries.at_counter(who.entry.person_id, matter.place_id, me.id):
+    assisted = (
+        helped(resident)
+        if may(actor, "matter.help", service_request.place_id, service_request.home)
+        else None
+    )
+    if assisted is None or service_request not in page_queries.at_counter(
+        assisted.entry.person_id, service_request.place_id, actor.id
+    ):
         return None, None
-    return (me, None) if who.entry.person_id == me.id else (Actor(who.entry.person_id, ""), me)
+    return (
+        (actor, None)
+        if assisted.entry.person_id == actor.id
+        else (Actor(assisted.entry.person_id, ""), actor)
+    )
 
 
 def looks(matter: Matter, unseen: bool) -> Looks:
@@ -93,11 +107,11 @@ def looks(matter: Matter, unseen: bool) -> Looks:
 
     `unseen` says that it has text awaiting review. Runs no query for an anonymous visitor.
     """
-    me = get_actor_or_none()
+    actor = get_actor_or_none()
     return Looks(
         *speaker(matter),
-        handles=matter.state == "dispatched" and handles(me, matter),
-        shows=unseen and may_show(me, matter),
+        handles=matter.state == "dispatched" and handles(actor, matter),
+        shows=unseen and may_show(actor, matter),
     )
 
 
@@ -107,57 +121,62 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     `sent` holds a rejected form by name and `extra` error lines.
     """
     rows = queries.load_history(matter)
-    unseen = any(turn.shown_at is None for turn in rows)
-    look = looks(matter, unseen)
-    course = _course(matter, rows, look)
-    others = queries.others_open(matter, queries.MOST_ALIKE) if look.handles else ()
+    has_unreviewed = any(entry.shown_at is None for entry in rows)
+    viewer = looks(matter, has_unreviewed)
+    history = _course(matter, rows, viewer)
+    others = queries.others_open(matter, queries.MOST_ALIKE) if viewer.handles else ()
     year = now.astimezone(ZONE).year
     neighbours, in_cycle = page_queries.around(matter, year) if matter.about_id is None else (0, False)
-    offers = handling.offers(matter, get_actor_or_none(), rows, handles=look.handles, in_cycle=in_cycle)
-    if look.handles:
-        offers |= {"answer": forms.Answer(formdata=None), "join": forms.Join(formdata=None, others=others)}
+    available_forms = handling.offers(
+        matter, get_actor_or_none(), rows, handles=viewer.handles, in_cycle=in_cycle
+    )
+    if viewer.handles:
+        available_forms |= {
+            "answer": forms.Answer(formdata=None),
+            "join": forms.Join(formdata=None, others=others),
+        }
         if not matter.returned and rules.ABOVE[matter.office] != matter.office:
-            offers["send_back"] = forms.Reason(formdata=None, prefix="back-")
+            available_forms["send_back"] = forms.Reason(formdata=None, prefix="back-")
         if matter.firm_id is not None and matter.office != "contractor" and not firm_reported(matter):
-            offers["pass_on"] = forms.Reason(formdata=None, prefix="on-")
-    asked = look.reporter is not None and rules.MACHINE.can(matter.state, "reopen")
-    me = get_actor_or_none()
-    answered = me is not None and me.person_id in queries.answerers(rows)
-    own_answer = asked and answered
-    if asked and not own_answer:
-        offers["reply"] = reply_form(matter, formdata=None)
-    if may_change_category(look.reporter, matter, rows):
-        offers["category"] = CategoryForm(formdata=None, duties=lists.duties(matter.home))
+            available_forms["pass_on"] = forms.Reason(formdata=None, prefix="on-")
+    can_reply = viewer.reporter is not None and rules.MACHINE.can(matter.state, "reopen")
+    actor = get_actor_or_none()
+    answered = actor is not None and actor.person_id in queries.answerers(rows)
+    own_answer = can_reply and answered
+    if can_reply and not own_answer:
+        available_forms["reply"] = reply_form(matter, formdata=None)
+    if may_change_category(viewer.reporter, matter, rows):
+        available_forms["category"] = CategoryForm(formdata=None, duties=lists.duties(matter.home))
     record_version(queries.last_said(rows))
-    told = next((name for name in sent if name in offers), "")
+    submitted_name = next((name for name in sent if name in available_forms), "")
     # the base template shows the error and the typed input
-    gone = not told and bool(sent.keys() - {"extra", "contact"})
+    is_form_gone = not submitted_name and bool(sent.keys() - {"extra", "contact"})
     return {
         "matter": matter,
         "about": _about(matter),
         "neighbours": neighbours,
-        "positions": positions.of(matter) if look.handles or "part" in offers else None,
+        "positions": positions.of(matter) if viewer.handles or "part" in available_forms else None,
         "life": life.line(matter),
         "in_charge": signals.in_charge(matter, now) if matter.kind == "signal" else (),
         "steps": list(trouble_rules.STEPS.values()),
         "step_at": trouble_rules.step_at(matter.state),
-        "sentence": sentence(matter, mine=look.reporter is not None),
-        "course": course,
-        "category": lists.line(matter.line_id) if "category" in offers else None,
+        "sentence": sentence(matter, mine=viewer.reporter is not None),
+        "course": history,
+        "category": lists.line(matter.line_id) if "category" in available_forms else None,
         "dangerous": matter.topic == "danger"
-        or any(trouble_rules.suggests_danger(t.words) for t in course[:1]),
-        "look": look,
+        or any(trouble_rules.suggests_danger(event.words) for event in history[:1]),
+        "look": viewer,
         "own_answer": own_answer,
         "answered": answered,
-        "resident": helped(request.values.get("resident")) if look.helper else None,
+        "resident": helped(request.values.get("resident")) if viewer.helper else None,
         "joined": queries.by_id(matter.joined_id).code if matter.joined_id else "",
         "others": others,
         "others_cut": len(others) >= queries.MOST_ALIKE,
-        "unseen": unseen,
-        "code": visiting.code_of(look.reporter.id) if _by_code(look) and look.reporter else "",
-        "offers": offers | {name: form for name, form in sent.items() if name in offers},
-        "told": told,
-        "extra": () if gone else sent.get("extra", ()),
+        "unseen": has_unreviewed,
+        "code": visiting.code_of(viewer.reporter.id) if _by_code(viewer) and viewer.reporter else "",
+        "offers": available_forms | {name: form for name, form in sent.items() if name in available_forms},
+        "told": submitted_name,
+        "extra": () if is_form_gone else sent.get("extra", ()),
         "contact": sent.get("contact"),
         "rules": rules,
         "says": SAYS,
@@ -165,13 +184,15 @@ def matter_page(matter: Matter, now: datetime, **sent: Any) -> dict[str, Any]:
     }
 
 
-def _about(matter: Matter) -> Described:
+def _about(service_request: Matter) -> Described:
     """Return the label and URL of the project or community that the service request concerns."""
-    if matter.about_id is None:
-        place = places.by_id(matter.place_id)
+    if service_request.about_id is None:
+        place = places.by_id(service_request.place_id)
         return Described(get_place_name(place), url_for("neighbourhood.of_place", place=place.code))
-    known: dict[int, Described] = letter_hooks.describe_subjects(matter.about_kind, [matter.about_id])
-    return known[matter.about_id]
+    descriptions: dict[int, Described] = letter_hooks.describe_subjects(
+        service_request.about_kind, [service_request.about_id]
+    )
+    return descriptions[service_request.about_id]
 
 
 def reply_form(matter: Matter, **kwargs: Any) -> forms.Reply:
@@ -179,24 +200,24 @@ def reply_form(matter: Matter, **kwargs: Any) -> forms.Reply:
     return forms.Reply(asked=matter.asked, open_=matter.state == "answered", **kwargs)
 
 
-def _by_code(look: Looks) -> bool:
+def _by_code(viewer: Looks) -> bool:
     """Return whether the viewer acts for a reporter other than the signed-in user."""
-    me = get_actor_or_none()
-    return look.reporter is not None and (me is None or me.person_id != look.reporter.person_id)
+    actor = get_actor_or_none()
+    return viewer.reporter is not None and (actor is None or actor.person_id != viewer.reporter.person_id)
 
 
 def sentence(matter: Matter, *, mine: bool) -> str:
     """Return a translated status sentence with handler and deadline; `mine` addresses it to the reporter."""
     office, due = _(rules.OFFICES[matter.office]), last_minute(matter.due_at)
-    words = _(WORDS[matter.state]) if matter.state in WORDS else ""
+    text = _(WORDS[matter.state]) if matter.state in WORDS else ""
     if matter.state == "dispatched" and matter.overdue_at is not None:
-        words = _("前面没有按时答复。现在由%(office)s办理，%(due)s前答复。", office=office, due=due)
+        text = _("前面没有按时答复。现在由%(office)s办理，%(due)s前答复。", office=office, due=due)
     elif matter.state == "dispatched":
-        words = _("由%(office)s办理，%(due)s前答复。", office=office, due=due)
+        text = _("由%(office)s办理，%(due)s前答复。", office=office, due=due)
     elif matter.state == "answered":
-        asked = _("%(office)s已经答复。解决了没有，请您说一声。", office=office)
-        words = asked if mine else _("%(office)s已经答复。解决了没有，等反映人说。", office=office)
-    return str(words)
+        question = _("%(office)s已经答复。解决了没有，请您说一声。", office=office)
+        text = question if mine else _("%(office)s已经答复。解决了没有，等反映人说。", office=office)
+    return str(text)
 
 
 WORDS = {
@@ -212,29 +233,35 @@ WORDS = {
 }
 
 
-def _course(matter: Matter, rows: Any, look: Looks) -> list[Turn]:
+def _course(service_request: Matter, rows: Any, viewer: Looks) -> list[Turn]:
     """Prepare a service request's history entries for display, blanking text and photos the viewer may not see."""
-    said = [turn.id for turn in rows if turn.act in SAYS and turn.text]
-    standing = conduct.load_moderation_status({"matter": said}) if said else {}
-    pictures = files.by_ids(turn.file_id for turn in rows)
+    reporter_entry_ids = [entry.id for entry in rows if entry.act in SAYS and entry.text]
+    statuses = conduct.load_moderation_status({"matter": reporter_entry_ids}) if reporter_entry_ids else {}
+    pictures = files.by_ids(entry.file_id for entry in rows)
     officials = people.names(
-        [t.by_id for t in rows if t.by_id and t.act not in SAYS and t.office != "contractor"]
+        [
+            event.by_id
+            for event in rows
+            if event.by_id and event.act not in SAYS and event.office != "contractor"
+        ]
     )
-    found = []
-    for turn in rows:
-        how = standing.get(("matter", turn.id))
-        own = look.reporter is not None and look.reporter.person_id == turn.by_id
-        readable = (turn.shown_at is not None or look.reads_all or own) and not (how and how.hidden)
-        found.append(
+    items = []
+    for entry in rows:
+        status = statuses.get(("matter", entry.id))
+        is_own = viewer.reporter is not None and viewer.reporter.person_id == entry.by_id
+        readable = (entry.shown_at is not None or viewer.reads_all or is_own) and not (
+            status and status.hidden
+        )
+        items.append(
             Turn(
-                turn,
-                _who(turn, officials),
-                turn.text if readable else "",
-                _photo(pictures.get(turn.file_id or 0), get_actor_or_none()) if readable else None,
-                how,
+                entry,
+                _who(entry, officials),
+                entry.text if readable else "",
+                _photo(pictures.get(entry.file_id or 0), get_actor_or_none()) if readable else None,
+                status,
             )
         )
-    return found
+    return items
 
 
 def _photo(photo: File | None, by: Actor | None) -> File | None:
@@ -242,15 +269,15 @@ def _photo(photo: File | None, by: Actor | None) -> File | None:
     return photo if photo and (photo.public or (by and by.holds(READERS, photo.path))) else None
 
 
-def _who(turn: MatterTurn, officials: dict[int, str]) -> str:
+def _who(entry: MatterTurn, officials: dict[int, str]) -> str:
     """Return the public label for a history entry's author. Reporters stay anonymous."""
-    if turn.by_id is None or turn.act == "invite":
-        return str(_(rules.OFFICES[turn.office])) if turn.act in ("overdue", "invite") else ""
-    if turn.act in SAYS:
+    if entry.by_id is None or entry.act == "invite":
+        return str(_(rules.OFFICES[entry.office])) if entry.act in ("overdue", "invite") else ""
+    if entry.act in SAYS:
         return str(_("反映人"))
-    if turn.act == "propose" and not turn.text:  # hide a draft's author, who is often the reporter
+    if entry.act == "propose" and not entry.text:  # hide a draft's author, who is often the reporter
         return ""
-    return f"{_(rules.OFFICES[turn.office])} {officials.get(turn.by_id, '')}".strip()
+    return f"{_(rules.OFFICES[entry.office])} {officials.get(entry.by_id, '')}".strip()
 
 
 def list_page(lines: Any, part: str, here: str, **more: Any) -> dict[str, Any]:

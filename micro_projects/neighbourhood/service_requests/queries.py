@@ -90,8 +90,8 @@ def load_history(matter: Matter) -> Sequence[MatterTurn]:
     """Return a service request's history, oldest first; for a cluster (signal), include its member reports."""
     if matter.kind != "signal":
         return turns(matter.id)
-    raised = select(Matter.id).where(Matter.signal_id == matter.id)
-    reports = MatterTurn.matter_id.in_(raised) & (MatterTurn.act == "report")
+    member_ids = select(Matter.id).where(Matter.signal_id == matter.id)
+    reports = MatterTurn.matter_id.in_(member_ids) & (MatterTurn.act == "report")
     query = select(MatterTurn).where((MatterTurn.matter_id == matter.id) | reports)
     return db.session.scalars(query.order_by(MatterTurn.id)).all()
 
@@ -107,8 +107,10 @@ def last_said(course: Sequence[MatterTurn]) -> int:
     """Return the id of the latest report or denial with content in a service request's history, or 0. Used as the
     version for optimistic locking.
     """
-    said = (one.id for one in course if one.act in ("report", "deny") and (one.text or one.file_id))
-    return max(said, default=0)
+    entry_ids = (
+        entry.id for entry in course if entry.act in ("report", "deny") and (entry.text or entry.file_id)
+    )
+    return max(entry_ids, default=0)
 
 
 def reporters(matter: Matter) -> set[int]:
@@ -121,12 +123,12 @@ def reporters(matter: Matter) -> set[int]:
 
 def reporters_of(matters: Sequence[Matter]) -> dict[int, set[int]]:
     """Return the reporters' person ids for several service requests, by request id, in one query."""
-    found = {matter.id: {matter.reporter_id} for matter in matters}
-    for joined_id, signal_id, person in db.session.execute(*_select_reporters_of(list(found))):
-        for one in (joined_id, signal_id):
-            if one in found:
-                found[one].add(person)
-    return found
+    reporter_ids = {service_request.id: {service_request.reporter_id} for service_request in matters}
+    for joined_id, signal_id, person in db.session.execute(*_select_reporters_of(list(reporter_ids))):
+        for target_id in (joined_id, signal_id):
+            if target_id in reporter_ids:
+                reporter_ids[target_id].add(person)
+    return reporter_ids
 
 
 @built_once
@@ -140,8 +142,10 @@ def _select_reporters_of(ids: Sequence[int]) -> Select[int | None, int | None, i
 
 def reported_by(person_id: int) -> Select[int]:
     """Build a subquery for the ids of a person's service requests, following merges."""
-    own = get_alias(Matter, "own")
-    return select(func.coalesce(own.joined_id, own.id)).where(own.reporter_id == person_id)
+    own_request = get_alias(Matter, "own")
+    return select(func.coalesce(own_request.joined_id, own_request.id)).where(
+        own_request.reporter_id == person_id
+    )
 
 
 def asked(matter: Matter) -> set[int]:
@@ -151,7 +155,7 @@ def asked(matter: Matter) -> set[int]:
 
 def answerers(turns_: Sequence[MatterTurn]) -> set[int | None]:
     """Return the ids of the people who wrote an answer among these history entries."""
-    return {turn.by_id for turn in turns_ if turn.act == "answer"}
+    return {entry.by_id for entry in turns_ if entry.act == "answer"}
 
 
 def has_account(person_id: int) -> bool:
@@ -173,13 +177,13 @@ def holders(path: str, firm_id: int | None, now: datetime, *, in_grid: bool = Fa
     """
     rows = people.holders(path, now, ("worker", "affairs", "officer", "district"))
     by_office: dict[str, set[int]] = {}
-    for h in rows:
-        of_grid = in_grid and h.path == path and h.role == "worker"
-        by_office.setdefault("grid" if of_grid else h.role, set()).add(h.person_id)
+    for holder in rows:
+        of_grid = in_grid and holder.path == path and holder.role == "worker"
+        by_office.setdefault("grid" if of_grid else holder.role, set()).add(holder.person_id)
     if firm_id is not None:
         by_office["contractor"] = {projects.firm_person(firm_id)}
-    found = {office: frozenset(people_) for office, people_ in by_office.items()}
-    return Holders(found, {h.person_id: h.name for h in rows})
+    holders_by_office = {office: frozenset(people_) for office, people_ in by_office.items()}
+    return Holders(holders_by_office, {holder.person_id: holder.name for holder in rows})
 
 
 def others_open(matter: Matter, limit: int = MOST_ALIKE) -> Sequence[tuple[str, str]]:
@@ -207,8 +211,10 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
         .where(MatterTurn.id.in_(ids), MatterTurn.act.in_(("report", "confirm", "deny")))
     )
     return {
-        turn.id: ContributionText(turn.by_id or 0, turn.text, f"/matters/{row.code}", row.place_id, row.path)
-        for turn, row in db.session.execute(query)
+        entry.id: ContributionText(
+            entry.by_id or 0, entry.text, f"/matters/{row.code}", row.place_id, row.path
+        )
+        for entry, row in db.session.execute(query)
     }
 
 
@@ -261,12 +267,12 @@ def late_like(matter: Matter, now: datetime, most: int) -> Sequence[Matter]:
 
 def to_ask(now: datetime) -> Sequence[Matter]:
     """Return the answered service requests that are due their four-week follow-up question."""
-    return [m for m in _due("answered", now, "solved") if m.asked < 2]
+    return [candidate for candidate in _due("answered", now, "solved") if candidate.asked < 2]
 
 
 def to_rest(now: datetime) -> Sequence[Matter]:
     """Return the service requests whose follow-up question has expired unanswered."""
-    return [m for m in _due("answered", now, "solved") if m.asked >= 2]
+    return [candidate for candidate in _due("answered", now, "solved") if candidate.asked >= 2]
 
 
 def to_expire(now: datetime) -> Sequence[Matter]:
@@ -289,9 +295,9 @@ def _proposed(proposal_id: int) -> Select[Matter]:
     )
 
 
-def _due(state: str, now: datetime, *more: str) -> Sequence[Matter]:
+def _due(state: str, now: datetime, *other_states: str) -> Sequence[Matter]:
     """Return the service requests in the given states whose deadline has passed, earliest first."""
-    query = select(Matter).where(Matter.state.in_((state, *more)), Matter.due_at <= now)
+    query = select(Matter).where(Matter.state.in_((state, *other_states)), Matter.due_at <= now)
     return db.session.scalars(query.order_by(Matter.due_at, Matter.id)).all()
 
 
@@ -303,18 +309,27 @@ def to_answer(actor_id: int, offices: Sequence[tuple[str, str]], limit: int) -> 
 
     `offices` are their (role, area path) pairs.
     """
-    held = tuple(Holding(role, 0, path) for role, path in offices if role in OFFICES or role == "contractor")
-    return db.session.scalars(*_to_answer(Actor(actor_id, "", held), limit)).all() if held else []
+    holdings = tuple(
+        Holding(role, 0, path) for role, path in offices if role in OFFICES or role == "contractor"
+    )
+    return db.session.scalars(*_to_answer(Actor(actor_id, "", holdings), limit)).all() if holdings else []
 
 
 @built_once
 def _to_answer(actor: Actor, limit: int) -> Select[Matter]:
     """Build the query for service requests awaiting the actor's answer, excluding their own reports."""
-    theirs = [one for h in actor.holdings if h.role != "contractor" for one in _of_office(h.role, h.path)]
+    conditions = [
+        condition
+        for holding in actor.holdings
+        if holding.role != "contractor"
+        for condition in _of_office(holding.role, holding.path)
+    ]
     if "contractor" in actor.roles:
-        theirs.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor.id))))
+        conditions.append(and_(Matter.office == "contractor", Matter.firm_id.in_(_firms(actor.id))))
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
-    query = query.where(Matter.state == "dispatched", Matter.id.not_in(reported_by(actor.id)), or_(*theirs))
+    query = query.where(
+        Matter.state == "dispatched", Matter.id.not_in(reported_by(actor.id)), or_(*conditions)
+    )
     return query.order_by(Matter.due_at, Matter.id).limit(limit)
 
 
@@ -322,21 +337,26 @@ def _of_office(role: str, path: str) -> Iterator[ColumnElement[bool]]:
     """Yield SQL conditions for service requests that the staff `role` in the area `path` handles or was asked to
     assist with.
     """
-    below = starts_with(SubjectRow.path, path)
+    in_area = starts_with(SubjectRow.path, path)
     if role == "worker":
         in_grid = and_(Matter.grid_id.is_not(None), SubjectRow.path == path)
         yield and_(in_grid, or_(Matter.office == "grid", asked_to_help("grid")))
-        below = and_(below, ~in_grid)
-    yield and_(below, or_(Matter.office == role, asked_to_help(role)))
+        in_area = and_(in_area, ~in_grid)
+    yield and_(in_area, or_(Matter.office == role, asked_to_help(role)))
 
 
 def asked_to_help(office: str) -> ColumnElement[bool]:
     """Build the SQL condition that the role `office` was asked to assist with a request and has not yet replied."""
-    asked, done = aliased(MatterTurn), aliased(MatterTurn)
-    part = exists().where(
-        done.matter_id == Matter.id, done.act == "part", done.office == office, done.id > asked.id
+    invitation, reply = aliased(MatterTurn), aliased(MatterTurn)
+    has_replied = exists().where(
+        reply.matter_id == Matter.id, reply.act == "part", reply.office == office, reply.id > invitation.id
     )
-    return exists().where(asked.matter_id == Matter.id, asked.act == "invite", asked.office == office, ~part)
+    return exists().where(
+        invitation.matter_id == Matter.id,
+        invitation.act == "invite",
+        invitation.office == office,
+        ~has_replied,
+    )
 
 
 def _firms(person_id: int) -> Select[int]:
@@ -346,10 +366,10 @@ def _firms(person_id: int) -> Select[int]:
 
 def unseen() -> ColumnElement[bool]:
     """Build the SQL condition that a service request has text that is neither reviewed nor hidden."""
-    turns = select(MatterTurn.matter_id).where(
+    request_ids = select(MatterTurn.matter_id).where(
         MatterTurn.shown_at.is_(None), MatterTurn.id.not_in(conduct.hidden_ids("matter"))
     )
-    return Matter.id.in_(turns)  # uncorrelated, so it is evaluated once
+    return Matter.id.in_(request_ids)  # uncorrelated, so it is evaluated once
 
 
 def stands() -> ColumnElement[bool]:
@@ -366,14 +386,16 @@ def stands() -> ColumnElement[bool]:
 
 def to_look(offices: Sequence[tuple[str, str]], limit: int) -> Sequence[Matter]:
     """Return the service requests with unreviewed text that these (role, area path) pairs may review."""
-    held = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))
-    return db.session.scalars(*_to_look(Actor(0, "", held), limit)).all() if held else []
+    holdings = tuple(Holding(role, 0, path) for role, path in offices if role in ("worker", "moderator"))
+    return db.session.scalars(*_to_look(Actor(0, "", holdings), limit)).all() if holdings else []
 
 
 @built_once
 def _to_look(actor: Actor, limit: int) -> Select[Matter]:
     """Build the query for service requests with unreviewed text that the actor may review."""
     seen_by = {"worker": Matter.topic != "honesty", "moderator": true()}
-    theirs = [and_(seen_by[h.role], starts_with(SubjectRow.path, h.path)) for h in actor.holdings]
-    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*theirs))
+    conditions = [
+        and_(seen_by[holding.role], starts_with(SubjectRow.path, holding.path)) for holding in actor.holdings
+    ]
+    query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id).where(unseen(), or_(*conditions))
     return query.order_by(Matter.id).limit(limit)

@@ -37,9 +37,9 @@ def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor |
     _require_reporter(by, matter, helper)
     require(MACHINE.can(matter.state, "reopen"), WRONG_STATE)
     text = clean_public_text(text)
-    shown = helper is not None or queries.has_account(by.id)
-    turn = add_history_entry(matter, "deny", by, now, text, helper=helper, shown=shown)
-    conduct_actions.register_contribution("matter", turn.id, by.id, matter.place_id, now)
+    is_public = helper is not None or queries.has_account(by.id)
+    entry = add_history_entry(matter, "deny", by, now, text, helper=helper, shown=is_public)
+    conduct_actions.register_contribution("matter", entry.id, by.id, matter.place_id, now)
     if matter.reopened == rules.MOST_REOPENED:
         _end(by, helper, matter, "fail", now)
         return
@@ -49,24 +49,26 @@ def deny(by: Actor, matter: Matter, text: str, now: datetime, *, helper: Actor |
     disclosing.reopened(matter, now)
 
 
-def _require_reporter(by: Actor, matter: Matter, helper: Actor | None) -> None:
+def _require_reporter(by: Actor, service_request: Matter, helper: Actor | None) -> None:
     """Raise `Refused` unless the actor is a reporter and neither they nor their helper answered the request."""
-    permit(by, "matter.reply", matter.place_id, matter.path)
-    require(by.person_id in queries.reporters(matter), rules.NOT_REPORTER)
-    answered = queries.answerers(queries.turns(matter.id))
+    permit(by, "matter.reply", service_request.place_id, service_request.path)
+    require(by.person_id in queries.reporters(service_request), rules.NOT_REPORTER)
+    answered = queries.answerers(queries.turns(service_request.id))
     require(by.id not in answered and (helper is None or helper.id not in answered), rules.OWN_ANSWER)
 
 
-def _move(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
+def _move(by: Actor, helper: Actor | None, service_request: Matter, act: str, now: datetime) -> None:
     """Apply state transition `act` to a service request, attributing it to `helper` on the reporter's behalf if
     there is one.
     """
-    apply_transition(matter, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None)
+    apply_transition(
+        service_request, MACHINE, act, by=helper or by, at=now, on_behalf_of=by.id if helper else None
+    )
 
 
-def _end(by: Actor, helper: Actor | None, matter: Matter, act: str, now: datetime) -> None:
+def _end(by: Actor, helper: Actor | None, service_request: Matter, act: str, now: datetime) -> None:
     """End a service request with the final transition `act`, clear its deadline and log the closure publicly."""
-    _move(by, helper, matter, act, now)
-    matter.due_at = None
+    _move(by, helper, service_request, act, now)
+    service_request.due_at = None
     db.session.flush()
-    disclosing.closed(matter, now)
+    disclosing.closed(service_request, now)

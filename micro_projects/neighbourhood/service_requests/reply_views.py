@@ -67,26 +67,26 @@ def reply(code: str) -> Any:
     """Submit the reporter's reply on whether the problem is solved."""
     form = reply_form(queries.matter(code))
 
-    def do(at: datetime) -> None:
+    def save_reply(at: datetime) -> None:
         """Confirm or deny the solution as the current reporter."""
-        matter = queries.matter(code)
-        by, helper = speaker(matter)
+        service_request = queries.matter(code)
+        by, helper = speaker(service_request)
         by = require_found(by, rules.NOT_REPORTER)
-        require_unchanged(queries.last_said(queries.load_history(matter)))
+        require_unchanged(queries.last_said(queries.load_history(service_request)))
         if form.yes:
-            reply_actions.confirm(by, matter, at, helper=helper)
+            reply_actions.confirm(by, service_request, at, helper=helper)
         else:
-            reply_actions.deny(by, matter, form.text.data or "", at, helper=helper)
+            reply_actions.deny(by, service_request, form.text.data or "", at, helper=helper)
 
     return handle_form(
         form,
-        do,
+        save_reply,
         lambda refused: _page(code, reply=form, extra=format_refusal_lines(refused)),
         url_for("neighbourhood.matter", code=code, resident=request.form.get("resident") or None),
         within=begin_write,
     )
 
 
-def _page(code: str, **sent: Any) -> Any:
+def _page(code: str, **context: Any) -> Any:
     """Render the service request's page with the submitted form and errors in `sent`."""
-    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **sent))
+    return render_template("neighbourhood/matter.html", **matter_page(queries.matter(code), now(), **context))

@@ -43,16 +43,18 @@ def matter(code: str) -> Any:
 @allow("matter.read")
 def of_place(place: str) -> Any:
     """List a community's service requests with outcome statistics."""
-    community, part = places.community(place), request.args.get("show", "")
+    community, status_filter = places.community(place), request.args.get("show", "")
     figures = page_queries.figures(community.id)
-    rows = page_queries.of_place(community.id, part, paging.after_id(), paging.SIZE + 1)
+    rows = page_queries.of_place(community.id, status_filter, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
-    here = url_for("neighbourhood.of_place", place=place)
-    shown = list_page(page, part, here, place=community, figures=figures, total=page_queries.total(figures))
-    most = page_queries.PROJECTS
-    projects = page_queries.reportable(community.id, most + 1)
+    page_url = url_for("neighbourhood.of_place", place=place)
+    context = list_page(
+        page, status_filter, page_url, place=community, figures=figures, total=page_queries.total(figures)
+    )
+    limit = page_queries.PROJECTS
+    projects = page_queries.reportable(community.id, limit + 1)
     return render_template(
-        "neighbourhood/place.html", projects=projects[:most], more_projects=len(projects) > most, **shown
+        "neighbourhood/place.html", projects=projects[:limit], more_projects=len(projects) > limit, **context
     )
 
 
@@ -60,11 +62,13 @@ def of_place(place: str) -> Any:
 @allow("matter.read")
 def of_project(code: str) -> Any:
     """List the service requests about one project."""
-    about, part = projects.project(code), request.args.get("show", "")
-    rows = page_queries.of_subject(about.id, part, paging.after_id(), paging.SIZE + 1)
+    project, status_filter = projects.project(code), request.args.get("show", "")
+    rows = page_queries.of_subject(project.id, status_filter, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, key=lambda line: line.matter.id)
-    here = url_for("neighbourhood.of_project", code=code)
-    return render_template("neighbourhood/project.html", **list_page(page, part, here, about=about))
+    page_url = url_for("neighbourhood.of_project", code=code)
+    return render_template(
+        "neighbourhood/project.html", **list_page(page, status_filter, page_url, about=project)
+    )
 
 
 @bp.get("/matters/mine")
@@ -83,54 +87,54 @@ def mine() -> Any:
 @allow("matter.report")
 def report() -> Any:
     """Show the form for reporting a problem with a project."""
-    about = _about()
-    return _report_page(about, _form(about, formdata=None, resident=request.args.get("resident")))
+    project = _about()
+    return _report_page(project, _form(project, formdata=None, resident=request.args.get("resident")))
 
 
 @bp.post("/matters/new")
 @allow("matter.report")
 def report_post() -> Any:
     """Submit a report about a project. Anonymous reports are rate limited by IP address."""
-    about, signed_in = _about(), get_actor_or_none() is not None
+    project, signed_in = _about(), get_actor_or_none() is not None
     extra, status = (
         ([], 200) if signed_in else attempt(lambda: visiting.count_report(request.remote_addr or ""))
     )
     if extra:
-        return _report_page(about, _form(about), extra), status
-    return _send(about.code, _form(about))
+        return _report_page(project, _form(project), extra), status
+    return _send(project.code, _form(project))
 
 
-def _send(about: str, form: forms.Report) -> Any:
+def _send(project_code: str, form: forms.Report) -> Any:
     """Validate the report form, create the service request and redirect to it."""
-    by, stranger = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
+    by, guest = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
 
-    def report(at: datetime) -> tuple[Matter, bool]:
+    def create_request(at: datetime) -> tuple[Matter, bool]:
         """Create the service request; return it and whether its reporter has no account."""
-        known = still_helped(form.resident.data) if "resident" in form else None
-        made = actions.report(
+        resident = still_helped(form.resident.data) if "resident" in form else None
+        service_request = actions.report(
             by or actions.VISITOR,
-            projects.project(about),
+            projects.project(project_code),
             form.topic.data,
             form.text.data,
             at,
             photo=form.photo.prepared,
-            stranger=None if known else stranger,
-            resident=known.entry if known else None,
+            stranger=None if resident else guest,
+            resident=resident.entry if resident else None,
         )
-        return made, stranger is not None and known is None
+        return service_request, guest is not None and resident is None
 
-    def sent(reported: tuple[Matter, bool]) -> str:
+    def build_result_url(reported: tuple[Matter, bool]) -> str:
         """Remember a reporter without an account in the session and return the request's URL."""
-        made, without_account = reported
+        service_request, without_account = reported
         if without_account:
-            visiting.follow(made.reporter_id)
-        return url_for("neighbourhood.matter", code=made.code, sent=1)
+            visiting.follow(service_request.reporter_id)
+        return url_for("neighbourhood.matter", code=service_request.code, sent=1)
 
     return handle_form(
         form,
-        report,
-        lambda refused: _report_page(projects.project(about), form, format_refusal_lines(refused)),
-        sent,
+        create_request,
+        lambda refused: _report_page(projects.project(project_code), form, format_refusal_lines(refused)),
+        build_result_url,
         within=begin_create,
     )
 
@@ -142,16 +146,16 @@ def _about() -> Project:
     return projects.project(code)
 
 
-def _form(about: Project, **kwargs: Any) -> forms.Report:
+def _form(project: Project, **kwargs: Any) -> forms.Report:
     """Build the report form with the fields that suit the current user."""
-    who = get_actor_or_none()
-    worker = may(who, "matter.help", about.place_id, about.path)
-    return forms.Report(signed_in=who is not None, worker=worker, **kwargs)
+    actor = get_actor_or_none()
+    worker = may(actor, "matter.help", project.place_id, project.path)
+    return forms.Report(signed_in=actor is not None, worker=worker, **kwargs)
 
 
-def _report_page(about: Project, form: forms.Report, extra: Any = ()) -> str:
+def _report_page(project: Project, form: forms.Report, extra: Any = ()) -> str:
     """Render the report form with the project's recent open service requests."""
-    lines = page_queries.of_subject(about.id, "open", 0, 5)
+    lines = page_queries.of_subject(project.id, "open", 0, 5)
     return render_template(
-        "neighbourhood/report.html", about=about, form=form, extra=extra, lines=lines, rules=rules
+        "neighbourhood/report.html", about=project, form=form, extra=extra, lines=lines, rules=rules
     )

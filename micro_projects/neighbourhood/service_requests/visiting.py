@@ -38,9 +38,9 @@ def typed(code: str, address: str) -> int:
 
     Wrong codes are rate limited by IP `address`.
     """
-    plain = base32.normalize_code(code)
-    require(base32.is_valid_code(plain, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
-    person = queries.person_with(FOLLOW_CODE, plain)
+    normalized = base32.normalize_code(code)
+    require(base32.is_valid_code(normalized, rules.CODE_LENGTH), rules.MISTYPED, length=rules.CODE_LENGTH)
+    person = queries.person_with(FOLLOW_CODE, normalized)
     if person is None:
         _count({f"follow|{address}": rules.CODE_TRIES, "follow": rules.ALL_CODE_TRIES}, rules.CODE_WAIT)
         raise Refused(rules.UNKNOWN_CODE)
@@ -49,10 +49,11 @@ def typed(code: str, address: str) -> int:
 
 def _count(limits: Mapping[str, int], refusal: Refusal) -> None:
     """Record an attempt under each rate limit key, or raise `refusal` if any limit is reached."""
-    keys = {queries.vault().index("matter", key): most for key, most in limits.items()}
+    keys = {queries.vault().index("matter", key): limit for key, limit in limits.items()}
     with begin_attempt() as at:
         minutes = max(
-            compute_wait_minutes(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items()
+            compute_wait_minutes(queries.attempts([key], at - WINDOW), at, limit)
+            for key, limit in keys.items()
         )
         require(minutes == 0, refusal, minutes=minutes)
         actions.record_attempts(keys, at)

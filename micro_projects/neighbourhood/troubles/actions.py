@@ -56,40 +56,40 @@ def report(
     """
     permit(by, "matter.report", place.id, place.path)
     text = clean_public_text(text)
-    at, grid = _located(place, spot)
-    who = speaking(by, place.id, place.path, cycles.pack_of(place.id), now, stranger, resident)
+    position, grid = _located(place, spot)
+    reporting = speaking(by, place.id, place.path, cycles.pack_of(place.id), now, stranger, resident)
     line = _line(place, text, duty)
-    where = grid or place
-    made = register(
-        journal.new_subject("matter", queries.next_code(place), place.id, where.path),
+    area = grid or place
+    service_request = register(
+        journal.new_subject("matter", queries.next_code(place), place.id, area.path),
         now,
         about_kind="place",
         about_code=place.code,
-        about_title=rules.title(line.name if line else "", where.name),
+        about_title=rules.title(line.name if line else "", area.name),
         kind="trouble",
         topic="danger" if duty == rules.DANGER else "other",
-        reporter_id=who.reporter.id,
+        reporter_id=reporting.reporter.id,
         line_id=line.id if line else None,
         grid_id=grid.id if grid else None,
-        lon=at[0] if at else None,
-        lat=at[1] if at else None,
+        lon=position[0] if position else None,
+        lat=position[1] if position else None,
     )
-    take_down(made, who, text, photo, now)
-    dispatch(made, line.level if line else "worker", now)
+    take_down(service_request, reporting, text, photo, now)
+    dispatch(service_request, line.level if line else "worker", now)
     if line and line.helper:
-        invite(made, line.helper, CLOCK_ACTOR, now)
-    signals.watch(made, now)
-    return made
+        invite(service_request, line.helper, CLOCK_ACTOR, now)
+    signals.watch(service_request, now)
+    return service_request
 
 
 def _line(place: Place, text: str, duty: str) -> ListLine | None:
     """Return the duty list line with code `duty`, or the one matching `text`; None for a danger or no match."""
     if duty == rules.DANGER:
         return None
-    known = lists.duties(place.path)
+    duties = lists.duties(place.path)
     if not duty:
-        return meant(text, known)
-    return require_found(next((line for line in known if line.code == duty), None), NO_LINE)
+        return meant(text, duties)
+    return require_found(next((line for line in duties if line.code == duty), None), NO_LINE)
 
 
 def _located(place: Place, spot: Spot) -> tuple[tuple[int, int] | None, Place | None]:
@@ -116,8 +116,8 @@ def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | Non
     if stranger is None and handles(by, other):
         require_somebody_left(other, {by.id}, now)
     place = places.by_id(other.place_id)
-    who = speaking(by, place.id, other.path, cycles.pack_of(place.id), now, stranger)
-    made = register(
+    reporting = speaking(by, place.id, other.path, cycles.pack_of(place.id), now, stranger)
+    service_request = register(
         journal.new_subject("matter", queries.next_code(place), place.id, other.path),
         now,
         about_kind="place",
@@ -125,14 +125,14 @@ def join_in(by: Actor, other: Matter, now: datetime, *, stranger: Stranger | Non
         about_title=other.about_title,
         kind="trouble",
         topic=other.topic,
-        reporter_id=who.reporter.id,
+        reporter_id=reporting.reporter.id,
         line_id=other.line_id,
         grid_id=other.grid_id,
     )
-    take_down(made, who._replace(shown=True), rules.ME_TOO, None, now)
-    made.joined_id = other.id
-    apply_transition(made, MACHINE, "join", by=who.reporter, at=now, other=other.code)
-    made.due_at = None
+    take_down(service_request, reporting._replace(shown=True), rules.ME_TOO, None, now)
+    service_request.joined_id = other.id
+    apply_transition(service_request, MACHINE, "join", by=reporting.reporter, at=now, other=other.code)
+    service_request.due_at = None
     db.session.flush()
     signals.watch(other, now)
-    return made
+    return service_request

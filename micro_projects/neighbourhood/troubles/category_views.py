@@ -52,9 +52,11 @@ def change_category(code: str) -> Any:
     """Correct the category of the visitor's own report."""
     form = CategoryForm(duties=lists.duties(queries.matter(code).home))
 
-    def change(matter: Matter, at: datetime) -> None:
+    def save_category(service_request: Matter, at: datetime) -> None:
         """Act as the reporter, who may be known only by a tracking code."""
-        reporter, _helper = speaker(matter)
-        joint_actions.change_category(require_found(reporter, NOT_ALLOWED), matter, form.duty.data, at)
+        reporter, _helper = speaker(service_request)
+        joint_actions.change_category(
+            require_found(reporter, NOT_ALLOWED), service_request, form.duty.data, at
+        )
 
-    return step(code, "category", form, change, public=False)
+    return step(code, "category", form, save_category, public=False)

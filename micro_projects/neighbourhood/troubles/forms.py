@@ -83,7 +83,7 @@ class Trouble(Report):
         text, code = self.text.data or "", self.duty.data
         if code == DANGER or len(text) > LONGEST or not suggests_danger(text):
             return False
-        line = next((one for one in self.duties if one.code == code), None) or meant(text, self.duties)
+        line = next((duty for duty in self.duties if duty.code == code), None) or meant(text, self.duties)
         return line is None or line.days != DANGER_DAYS
 
     def validate(self, extra_validators: Any = None) -> bool:
@@ -98,8 +98,8 @@ class Trouble(Report):
         """Convert a click on the map image into the form's longitude and latitude."""
         if map_ is None or self.x.data is None or self.y.data is None:
             return
-        shown = self.width.data if self.width.data in SIZES else SIZES[0]
-        per_pixel = map_.drawing.to.width / shown
+        image_width = self.width.data if self.width.data in SIZES else SIZES[0]
+        per_pixel = map_.drawing.to.width / image_width
         self.mark(*map_.drawing.to.position((self.x.data + 0.5) * per_pixel, (self.y.data + 0.5) * per_pixel))
 
     def mark(self, lon: int | None, lat: int | None) -> None:
@@ -109,8 +109,8 @@ class Trouble(Report):
 
     def spot(self) -> Spot:
         """Return the position and grid entered in the form."""
-        there = self.lon.data is not None and self.lat.data is not None
-        return Spot((self.lon.data, self.lat.data) if there else None, self.grid.data or "")
+        has_position = self.lon.data is not None and self.lat.data is not None
+        return Spot((self.lon.data, self.lat.data) if has_position else None, self.grid.data or "")
 
 
 class Sort(Form):

@@ -26,8 +26,10 @@ def helps(who: Actor, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
     """Return whether the actor has an open request to assist with this service request and is not one of its
     reporters.
     """
-    asked = matter.state == "dispatched" and any(answers_as(who, one, matter) for one in open_parts(turns))
-    return asked and who.id not in queries.reporters(matter)
+    is_invited = matter.state == "dispatched" and any(
+        answers_as(who, office, matter) for office in open_parts(turns)
+    )
+    return is_invited and who.id not in queries.reporters(matter)
 
 
 def offers(
@@ -37,34 +39,38 @@ def offers(
     and so on), by name. `handles` means the viewer is its handler; `in_cycle` that an open cycle has urgent reserve
     money.
     """
-    found: dict[str, Any] = {}
+    forms: dict[str, Any] = {}
     if who is None:
-        return found
+        return forms
     if handles and matter.about_id is None:
         if matter.line_id is None and (duties := lists.duties(matter.home)):
-            found["sort"] = Sort(formdata=None, prefix="sort-", duties=duties)
-        asked = {matter.office, *(turn.office for turn in turns if turn.act == "invite")}
-        levels = [level for level in LEVELS if level not in asked and (level != "grid" or matter.grid_id)]
+            forms["sort"] = Sort(formdata=None, prefix="sort-", duties=duties)
+        involved_offices = {matter.office, *(entry.office for entry in turns if entry.act == "invite")}
+        levels = [
+            level for level in LEVELS if level not in involved_offices and (level != "grid" or matter.grid_id)
+        ]
         if levels:
-            found["help"] = Help(formdata=None, prefix="help-", levels=levels)
-    prices = matter.kind != "defect" and matter.office != "contractor"
-    if handles and prices and may(who, "matter.price", matter.place_id, matter.path):
-        found["price"] = Reason(formdata=None, prefix="price-")
-    orders = matter.about_id is None and may(who, "proposal.urge", matter.place_id, matter.path)
-    if orders and in_cycle and matter.state in ("dispatched", "costly"):
-        found["urgent"] = Urgent(formdata=None, prefix="urgent-")
+            forms["help"] = Help(formdata=None, prefix="help-", levels=levels)
+    can_need_funding = matter.kind != "defect" and matter.office != "contractor"
+    if handles and can_need_funding and may(who, "matter.price", matter.place_id, matter.path):
+        forms["price"] = Reason(formdata=None, prefix="price-")
+    can_order_urgent = matter.about_id is None and may(who, "proposal.urge", matter.place_id, matter.path)
+    if can_order_urgent and in_cycle and matter.state in ("dispatched", "costly"):
+        forms["urgent"] = Urgent(formdata=None, prefix="urgent-")
     if helps(who, matter, turns):
-        found["part"] = Part(formdata=None, prefix="part-")
+        forms["part"] = Part(formdata=None, prefix="part-")
     if matter.state == "costly" and _proposes(who, matter):
         in_time = db.session.scalar(select(time_to_propose(matter.place_id, now())))
-        found["propose" if in_time else "propose_later"] = True
-    return found
+        forms["propose" if in_time else "propose_later"] = True
+    return forms
 
 
-def _proposes(who: Actor, matter: Matter) -> bool:
+def _proposes(actor: Actor, service_request: Matter) -> bool:
     """Return whether the actor may make the request a proposal: a resident on the roll, or a worker who knows the
     reporter.
     """
-    if not may(who, "matter.propose", matter.place_id, matter.path):
+    if not may(actor, "matter.propose", service_request.place_id, service_request.path):
         return False
-    return who.roll_entry(matter.place_id) is not None or page_queries.knows_reporter(who.id, matter)
+    return actor.roll_entry(service_request.place_id) is not None or page_queries.knows_reporter(
+        actor.id, service_request
+    )

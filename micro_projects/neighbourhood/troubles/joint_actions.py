@@ -32,14 +32,16 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
     permit(by, "matter.sort", matter.place_id, matter.path)
     _require_held(by, matter)
     require(matter.about_id is None and matter.line_id is None, rules.SORTED)
-    line = require_found(next((one for one in lists.duties(matter.home) if one.code == duty), None), NO_LINE)
+    line = require_found(
+        next((candidate for candidate in lists.duties(matter.home) if candidate.code == duty), None), NO_LINE
+    )
     add_history_entry(matter, "sort", by, now, line.name)
     matter.line_id = line.id
     matter.about_title = rules.title(line.name, places.at(matter.path).name)
-    was = matter.office
+    previous_office = matter.office
     assign(matter, line.level, now, anew=False)
     journal.write_audit_entry(
-        by, "matter.sort", matter.ref, now, was=was, office=matter.office, line=line.code
+        by, "matter.sort", matter.ref, now, was=previous_office, office=matter.office, line=line.code
     )
     if line.helper and line.helper != matter.office:
         invite(matter, line.helper, by, now)
@@ -48,10 +50,12 @@ def sort(by: Actor, matter: Matter, duty: str, now: datetime) -> None:
 
 def may_change_category(by: Actor | None, matter: Matter, turns: Sequence[MatterTurn]) -> bool:
     """Return whether the actor reported this problem and nothing has happened to it since."""
-    own = by is not None and by.person_id == matter.reporter_id
-    untouched = all(turn.act == "report" or (turn.act == "invite" and not turn.by_id) for turn in turns)
+    is_reporter = by is not None and by.person_id == matter.reporter_id
+    untouched = all(entry.act == "report" or (entry.act == "invite" and not entry.by_id) for entry in turns)
     return (
-        own and untouched and (matter.kind, matter.state, matter.topic) == ("trouble", "dispatched", "other")
+        is_reporter
+        and untouched
+        and (matter.kind, matter.state, matter.topic) == ("trouble", "dispatched", "other")
     )
 
 
@@ -59,15 +63,17 @@ def change_category(by: Actor, matter: Matter, duty: str, now: datetime) -> None
     """Reassign the actor's own report under another duty list line, or as a danger."""
     permit(by, "matter.reply", matter.place_id, matter.path)
     require(may_change_category(by, matter, queries.turns(matter.id)), rules.CATEGORY_FIXED)
-    line = next((one for one in lists.duties(matter.home) if one.code == duty), None)
+    line = next((candidate for candidate in lists.duties(matter.home) if candidate.code == duty), None)
     require(line or duty == rules.DANGER, NO_LINE)
     # Without an author: the history is public, and reporters are anonymous.
     add_history_entry(matter, "sort", CLOCK_ACTOR, now, line.name if line else matter_rules.TOPICS["danger"])
     matter.line_id, matter.topic = (line.id, "other") if line else (None, "danger")
     matter.about_title = rules.title(line.name if line else "", places.at(matter.path).name)
-    was = matter.office
+    previous_office = matter.office
     assign(matter, line.level if line else "worker", now, anew=False)
-    journal.write_audit_entry(by, "matter.sort", matter.ref, now, was=was, office=matter.office, line=duty)
+    journal.write_audit_entry(
+        by, "matter.sort", matter.ref, now, was=previous_office, office=matter.office, line=duty
+    )
     if line and line.helper:
         invite(matter, line.helper, CLOCK_ACTOR, now)
     signals.watch(matter, now)
@@ -77,7 +83,7 @@ def ask_help(by: Actor, matter: Matter, office: str, now: datetime) -> None:
     """Ask the level `office` to assist with a service request (联合办理); the handler still gives the answer."""
     permit(by, "matter.ask_help", matter.place_id, matter.path)
     _require_held(by, matter)
-    invited = {turn.office for turn in queries.turns(matter.id) if turn.act == "invite"}
+    invited = {entry.office for entry in queries.turns(matter.id) if entry.act == "invite"}
     require(office in LEVELS and office != matter.office and office not in invited, rules.INVITED)
     require(office != "grid" or matter.grid_id is not None, rules.INVITED)
     require(invite(matter, office, by, now), rules.NOBODY_THERE)
@@ -89,14 +95,19 @@ def do_part(by: Actor, matter: Matter, text: str, now: datetime) -> None:
     permit(by, "matter.do_part", matter.place_id, matter.path)
     MACHINE.target(matter.state, "answer")
     office = next(
-        (one for one in rules.open_parts(queries.turns(matter.id)) if answers_as(by, one, matter)), ""
+        (
+            candidate
+            for candidate in rules.open_parts(queries.turns(matter.id))
+            if answers_as(by, candidate, matter)
+        ),
+        "",
     )
     require(office and by.id not in queries.reporters(matter), rules.NOT_INVITED)
     add_history_entry(matter, "part", by, now, clean_public_text(text), office=office)
     journal.write_audit_entry(by, "matter.do_part", matter.ref, now, office=office)
 
 
-def _require_held(by: Actor, matter: Matter) -> None:
+def _require_held(by: Actor, service_request: Matter) -> None:
     """Raise `Refused` unless the actor handles the service request and it still awaits an answer."""
-    require(handles(by, matter), matter_rules.NOT_YOURS)
-    MACHINE.target(matter.state, "answer")
+    require(handles(by, service_request), matter_rules.NOT_YOURS)
+    MACHINE.target(service_request.state, "answer")

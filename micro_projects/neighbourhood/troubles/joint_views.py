@@ -24,7 +24,7 @@ def sort(code: str) -> Any:
         code,
         "sort",
         form,
-        lambda matter, at: actions.sort(get_actor(), matter, form.duty.data, at),
+        lambda service_request, at: actions.sort(get_actor(), service_request, form.duty.data, at),
         public=False,
     )
 
@@ -38,7 +38,7 @@ def ask_help(code: str) -> Any:
         code,
         "help",
         form,
-        lambda matter, at: actions.ask_help(get_actor(), matter, form.office.data, at),
+        lambda service_request, at: actions.ask_help(get_actor(), service_request, form.office.data, at),
         public=False,
     )
 
@@ -52,6 +52,6 @@ def do_part(code: str) -> Any:
         code,
         "part",
         form,
-        lambda matter, at: actions.do_part(get_actor(), matter, form.text.data, at),
+        lambda service_request, at: actions.do_part(get_actor(), service_request, form.text.data, at),
         public=False,
     )

@@ -31,19 +31,19 @@ def line(matter: Matter) -> list[dict[str, Any]]:
         return []
     before: list[dict[str, Any]] = []
     after: list[dict[str, Any]] = []
-    for one, turn in _turns(proposal_id):
-        (before if one.proposal_id == proposal_id else after).append(_shown(one, turn))
+    for linked_request, entry in _turns(proposal_id):
+        (before if linked_request.proposal_id == proposal_id else after).append(_shown(linked_request, entry))
     if not before:
         return []  # the project page has its own timeline
     proposal = proposals.by_id(proposal_id)
     return [*before, *([] if not proposal.is_public else _proposed(proposal)), *after]
 
 
-def _proposal_of(matter: Matter) -> int | None:
+def _proposal_of(service_request: Matter) -> int | None:
     """Return the id of the proposal behind the project that the request concerns, or None."""
-    if matter.about_id is None:
+    if service_request.about_id is None:
         return None
-    return db.session.scalar(select(Project.proposal_id).where(Project.id == matter.about_id))
+    return db.session.scalar(select(Project.proposal_id).where(Project.id == service_request.about_id))
 
 
 def _proposed(proposal: Any) -> Iterator[dict[str, Any]]:
@@ -77,12 +77,12 @@ def _select_turns(proposal_id: int) -> Select[Matter, MatterTurn]:
     )
 
 
-def _shown(matter: Matter, turn: MatterTurn) -> dict[str, Any]:
+def _shown(service_request: Matter, entry: MatterTurn) -> dict[str, Any]:
     """Convert a service request's history entry to a timeline entry."""
-    again = turn.act == "report" and matter.kind == "unsolved"
+    is_unsolved_report = entry.act == "report" and service_request.kind == "unsolved"
     return {
-        "when": moment(turn.at),
-        "title": _("居民评价没有解决，重新反映") if again else _(ACTS[turn.act]),
-        "url": f"/matters/{matter.code}",
-        "by": "" if turn.act in ("report", "confirm", "deny") else _(OFFICES[turn.office]),
+        "when": moment(entry.at),
+        "title": _("居民评价没有解决，重新反映") if is_unsolved_report else _(ACTS[entry.act]),
+        "url": f"/matters/{service_request.code}",
+        "by": "" if entry.act in ("report", "confirm", "deny") else _(OFFICES[entry.office]),
     }

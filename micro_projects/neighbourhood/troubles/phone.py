@@ -24,21 +24,21 @@ MOST = 50
 
 def phone_tasks(actor: Actor, now: datetime) -> list[Task]:
     """Return the service requests awaiting a worker's answer as mobile tasks, earliest deadline first."""
-    offices = [(h.role, h.path) for h in actor.holdings if h.role == "worker"]
+    offices = [(holding.role, holding.path) for holding in actor.holdings if holding.role == "worker"]
     if not offices:
         return []
     return [
         Task(
-            one.about_title,
-            url_for("neighbourhood.phone_answer", code=one.code),
+            service_request.about_title,
+            url_for("neighbourhood.phone_answer", code=service_request.code),
             "",
             "",
             _("去看一看，办好了拍一张，写一句。"),
-            one.due_at,
+            service_request.due_at,
             True,
             True,
         )
-        for one in queries.to_answer(actor.id, offices, MOST)
+        for service_request in queries.to_answer(actor.id, offices, MOST)
     ]
 
 
@@ -47,19 +47,19 @@ def page(matter: Matter, who: Actor) -> str:
 
     Only the handler sees the report text, and never hidden text.
     """
-    theirs = matter.state == "dispatched" and handles(who, matter)
-    course = queries.load_history(matter)
-    turns = [one for one in course if theirs and one.act in ("report", "deny") and one.text]
-    hidden = conduct.hidden("matter", [one.id for one in turns]) if turns else {}
-    record_version(queries.last_said(course))
+    is_handler = matter.state == "dispatched" and handles(who, matter)
+    history = queries.load_history(matter)
+    reports = [entry for entry in history if is_handler and entry.act in ("report", "deny") and entry.text]
+    hidden = conduct.hidden("matter", [entry.id for entry in reports]) if reports else {}
+    record_version(queries.last_said(history))
     return render_template(
         "neighbourhood/troubles/phone.html",
         matter=matter,
-        turns=[one for one in turns if one.id not in hidden],
+        turns=[entry for entry in reports if entry.id not in hidden],
         form=Answer(formdata=None),
         rules=rules,
-        handles=theirs,
-        helps=not theirs and helps(who, matter, course),
+        handles=is_handler,
+        helps=not is_handler and helps(who, matter, history),
         sentence=for_phone(disclosing.ANSWERED, matter=matter.code),
         **phone(),
     )

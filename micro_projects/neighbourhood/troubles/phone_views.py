@@ -26,13 +26,13 @@ def phone_answer(code: str) -> Any:
 @allow("matter.answer")
 def send_answer(code: str) -> Any:
     """Receive an answer from a mobile phone, possibly written offline."""
-    matter, form = queries.matter(code), Answer()
+    service_request, form = queries.matter(code), Answer()
 
-    def write(at: datetime) -> Ids:
+    def save_answer(at: datetime) -> Ids:
         """Save the answer to the service request and return (None, None, id of its new history entry)."""
-        require_unchanged(queries.last_said(queries.load_history(matter)))
+        require_unchanged(queries.last_said(queries.load_history(service_request)))
         photo, alt = form.photo.prepared, form.alt.data or ""
-        handling_actions.answer(get_actor(), matter, form.text.data, at, photo=photo, alt=alt)
-        return None, None, queries.turns(matter.id)[-1].id
+        handling_actions.answer(get_actor(), service_request, form.text.data, at, photo=photo, alt=alt)
+        return None, None, queries.turns(service_request.id)[-1].id
 
-    return received(matter, form, write)
+    return received(service_request, form, save_answer)

@@ -31,7 +31,9 @@ def of(matter: Matter) -> Positions | None:
         query = select(Matter).where(Matter.signal_id == matter.id, Matter.lon.is_not(None))
         reports = list(db.session.scalars(query.order_by(Matter.id).limit(MOST)))
     marked = [
-        (one.code, (one.lon, one.lat)) for one in reports if one.lon is not None and one.lat is not None
+        (report.code, (report.lon, report.lat))
+        for report in reports
+        if report.lon is not None and report.lat is not None
     ]
     if not marked:
         return None
@@ -39,10 +41,10 @@ def of(matter: Matter) -> Positions | None:
     map_ = map_queries.in_force(matter.place_id)
     if map_ is None:
         return Positions(degrees, None, [])
-    to = map_.drawing.to
+    projection = map_.drawing.to
     dots = [
-        Dot(number, code, url_for("neighbourhood.matter", code=code), *to.place(*at))
-        for number, (code, at) in enumerate(marked, 1)
-        if to.extent.holds(*at)
+        Dot(number, code, url_for("neighbourhood.matter", code=code), *projection.place(*position))
+        for number, (code, position) in enumerate(marked, 1)
+        if projection.extent.holds(*position)
     ]
-    return Positions(degrees, map_, apart(dots, to))
+    return Positions(degrees, map_, apart(dots, projection))

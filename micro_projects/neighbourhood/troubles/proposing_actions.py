@@ -72,23 +72,25 @@ def propose(by: Actor, matter: Matter, now: datetime) -> Proposal:
         entry = require_found(
             proposal_queries.entry_of(matter.reporter_id, matter.place_id), rules.NOT_LISTED
         )
-    made = proposal_actions.draft(by, cycle, words(matter), now, entry=entry)
-    made.copied_from_id = matter.id
-    _wait_for(made, matter, by, now)
-    return made
+    proposal = proposal_actions.draft(by, cycle, words(matter), now, entry=entry)
+    proposal.copied_from_id = matter.id
+    _wait_for(proposal, matter, by, now)
+    return proposal
 
 
-def _wait_for(made: Proposal, matter: Matter, by: Actor, now: datetime) -> None:
-    """Link a service request to the proposal `made`, suspend its deadline and notify the other reporters."""
-    add_history_entry(matter, "propose", by, now)
-    matter.proposal_id = made.id
-    apply_transition(matter, MACHINE, "propose", by=by, at=now, proposal=made.id)
-    matter.due_at = None
+def _wait_for(proposal: Proposal, service_request: Matter, by: Actor, now: datetime) -> None:
+    """Link a service request to the proposal `proposal`, suspend its deadline and notify the other reporters."""
+    add_history_entry(service_request, "propose", by, now)
+    service_request.proposal_id = proposal.id
+    apply_transition(service_request, MACHINE, "propose", by=by, at=now, proposal=proposal.id)
+    service_request.due_at = None
     db.session.flush()
-    by_council = _by_council(made)
-    told = notifications.PROPOSED_TO_COUNCIL if by_council else notifications.PROPOSED
-    notifications.notify_about_request(queries.reporters(matter) - {made.author_id}, told, matter, now)
-    disclosing.proposed(matter, now, by_council=by_council)
+    by_council = _by_council(proposal)
+    template = notifications.PROPOSED_TO_COUNCIL if by_council else notifications.PROPOSED
+    notifications.notify_about_request(
+        queries.reporters(service_request) - {proposal.author_id}, template, service_request, now
+    )
+    disclosing.proposed(service_request, now, by_council=by_council)
 
 
 def _by_council(proposal: Proposal) -> bool:
@@ -101,20 +103,22 @@ def _by_council(proposal: Proposal) -> bool:
 
 def words(matter: Matter) -> Text:
     """Build a proposal's initial text from a service request's public reports and the reason it needs funding."""
-    turns = [
-        turn for turn in queries.load_history(matter) if turn.act in ("report", "deny", "price") and turn.text
+    entries = [
+        entry
+        for entry in queries.load_history(matter)
+        if entry.act in ("report", "deny", "price") and entry.text
     ]
-    hidden = conduct.hidden("matter", [turn.id for turn in turns if turn.act != "price"])
-    told = [turn.text for turn in turns if turn.id not in hidden and turn.shown_at is not None]
-    *first, last = [*dict.fromkeys(told), f"（居民反映 {matter.code}）"]  # zh only
+    hidden = conduct.hidden("matter", [entry.id for entry in entries if entry.act != "price"])
+    texts = [entry.text for entry in entries if entry.id not in hidden and entry.shown_at is not None]
+    *first, last = [*dict.fromkeys(texts), f"（居民反映 {matter.code}）"]  # zh only
     while len("\n".join([*first, last])) > LONGEST_TEXT:  # drop earlier reports but keep the reason
         del first[-2]
-    where = places.at(matter.path)
+    area = places.at(matter.path)
     return Text(
         title=matter.about_title[:LONGEST_TITLE],
         problem="\n".join([*first, last]),
         wish="",
-        location=where.name if matter.about_id is None else matter.about_title,
+        location=area.name if matter.about_id is None else matter.about_title,
         beneficiaries="",
         kind="",
         estimate=ZERO,
@@ -136,24 +140,26 @@ def proposal_moved(proposal: Proposal, act: str, now: datetime) -> None:
         proposal.state in ("ratified", "not_ratified") and act != "stop"
     ):
         return  # an urgent project starts when its notice ends
-    for matter in queries.proposed(proposal.id):
+    for service_request in queries.proposed(proposal.id):
         if proposal.state == "merged":  # follow the merge
-            matter.proposal_id = proposal.merged_into_id
+            service_request.proposal_id = proposal.merged_into_id
         elif proposal.state == "approved":
-            built(matter, proposal, now)
+            built(service_request, proposal, now)
         else:
-            _go_on(matter, "resume", matter.office, now)
+            _go_on(service_request, "resume", service_request.office, now)
 
 
 def _take_along(carried: Proposal, now: datetime) -> None:
     """Link unanswered service requests to their proposal's copy in the next cycle."""
     query = select(Matter).where(Matter.proposal_id == carried.carried_from_id).order_by(Matter.id)
-    for matter in db.session.scalars(query).all():
-        matter.proposal_id = carried.id
-        if matter.state == "dispatched":
-            apply_transition(matter, MACHINE, "price", by=CLOCK_ACTOR, at=now, office=matter.office)
-        if matter.state == "costly":
-            _wait_for(carried, matter, CLOCK_ACTOR, now)
+    for service_request in db.session.scalars(query).all():
+        service_request.proposal_id = carried.id
+        if service_request.state == "dispatched":
+            apply_transition(
+                service_request, MACHINE, "price", by=CLOCK_ACTOR, at=now, office=service_request.office
+            )
+        if service_request.state == "costly":
+            _wait_for(carried, service_request, CLOCK_ACTOR, now)
 
 
 def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
@@ -162,7 +168,7 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
     apply_transition(matter, MACHINE, "build", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
     urgent, by_council = proposal.state != "approved", _by_council(proposal)
     by_office = by_council and bool(decided_by_office([proposal.id]))
-    chosen = (
+    template = (
         notifications.BUILT_BY_OFFICE
         if by_office
         else notifications.BUILT_BY_COUNCIL
@@ -170,16 +176,20 @@ def built(matter: Matter, proposal: Proposal, now: datetime) -> None:
         else notifications.BUILT
     )
     notifications.notify_about_request(
-        queries.reporters(matter), notifications.ORDERED if urgent else chosen, matter, now
+        queries.reporters(matter), notifications.ORDERED if urgent else template, matter, now
     )
     disclosing.built(matter, proposal.code, now, urgent=urgent, by_council=by_council, by_office=by_office)
 
 
-def _go_on(matter: Matter, act: str, office: str, now: datetime) -> None:
+def _go_on(service_request: Matter, act: str, office: str, now: datetime) -> None:
     """Resume handling of a service request under the role `office` after no project resulted."""
-    add_history_entry(matter, act, CLOCK_ACTOR, now)
-    assign(matter, office, now)  # also sets the deadline that every open request needs
-    apply_transition(matter, MACHINE, act, by=CLOCK_ACTOR, at=now)
-    journal.write_audit_entry(CLOCK_ACTOR, "matter.settle_proposal", matter.ref, now, office=matter.office)
-    notifications.notify_about_request(queries.reporters(matter), notifications.RESUMED, matter, now)
-    disclosing.resumed(matter, now)
+    add_history_entry(service_request, act, CLOCK_ACTOR, now)
+    assign(service_request, office, now)  # also sets the deadline that every open request needs
+    apply_transition(service_request, MACHINE, act, by=CLOCK_ACTOR, at=now)
+    journal.write_audit_entry(
+        CLOCK_ACTOR, "matter.settle_proposal", service_request.ref, now, office=service_request.office
+    )
+    notifications.notify_about_request(
+        queries.reporters(service_request), notifications.RESUMED, service_request, now
+    )
+    disclosing.resumed(service_request, now)

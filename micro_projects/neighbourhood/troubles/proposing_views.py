@@ -29,7 +29,10 @@ def price(code: str) -> Any:
     """Mark a service request as needing funding."""
     form = Reason(prefix="price-")
     return step(
-        code, "price", form, lambda matter, at: actions.price(get_actor(), matter, form.text.data, at)
+        code,
+        "price",
+        form,
+        lambda service_request, at: actions.price(get_actor(), service_request, form.text.data, at),
     )
 
 
@@ -39,13 +42,13 @@ def urgent(code: str) -> Any:
     """Order an urgent project for a service request that cannot wait for the vote."""
     form = Urgent(prefix="urgent-")
 
-    def do(matter: Matter, at: datetime) -> None:
+    def order_urgent_project(service_request: Matter, at: datetime) -> None:
         """Order the urgent project from the form's values."""
         assert form.estimate.data is not None, "it is required"
-        said = (form.why.data, form.wish.data, form.kind.data)
-        urgent_actions.order(get_actor(), matter, *said, form.estimate.data, at)
+        details = (form.why.data, form.wish.data, form.kind.data)
+        urgent_actions.order(get_actor(), service_request, *details, form.estimate.data, at)
 
-    return step(code, "urgent", form, do)
+    return step(code, "urgent", form, order_urgent_project)
 
 
 @bp.post("/matters/<code>/propose")
@@ -59,6 +62,6 @@ def propose(code: str) -> Any:
             "neighbourhood/matter.html",
             **matter_page(queries.matter(code), now(), extra=format_refusal_lines(refused)),
         ),
-        lambda made: url_for("proposals.edit", code=made.code),
+        lambda proposal: url_for("proposals.edit", code=proposal.code),
         within=publish,
     )

@@ -137,13 +137,13 @@ def open_parts(turns: Iterable[Turn]) -> list[str]:
     """Return the administrative levels that, by a service request's history `turns`, were asked to assist and have
     not replied, in the order asked.
     """
-    left: dict[str, None] = {}
-    for turn in turns:
-        if turn.act == "invite":
-            left[turn.office] = None
-        elif turn.act == "part":
-            left.pop(turn.office, None)
-    return list(left)
+    pending: dict[str, None] = {}
+    for entry in turns:
+        if entry.act == "invite":
+            pending[entry.office] = None
+        elif entry.act == "part":
+            pending.pop(entry.office, None)
+    return list(pending)
 
 
 def step_at(state: str) -> int:

@@ -33,11 +33,11 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
     line = lists.line(matter.line_id)
     if line is None:
         return None
-    near = _alike(matter, now)
-    if _people(near, now) < rules.SIGNAL_FROM:
+    similar = _alike(matter, now)
+    if _people(similar, now) < rules.SIGNAL_FROM:
         return None
     place = places.by_id(matter.place_id)
-    signal = register(
+    cluster = register(
         journal.new_subject("matter", queries.next_code(place), place.id, place.path),
         now,
         about_kind="place",
@@ -45,29 +45,33 @@ def watch(matter: Matter, now: datetime) -> Matter | None:
         about_title=rules.title(line.name, place.name),
         kind="signal",
         topic="danger",
-        reporter_id=near[0].reporter_id,
+        reporter_id=similar[0].reporter_id,
         line_id=line.id,
     )
-    add_history_entry(signal, "report", CLOCK_ACTOR, now)
-    journal.write_audit_entry(CLOCK_ACTOR, "matter.report", signal.ref, now, kind=signal.kind)
-    reporters = {person for those in queries.reporters_of(near).values() for person in those}
-    dispatch(signal, first_free(line.level, queries.holders(place.path, None, now).by_office, reporters), now)
-    for one in near:
-        _bring(one, signal, now)
-    invite(signal, ABOVE[signal.office], CLOCK_ACTOR, now)  # after merging, so that all reporters are recused
-    return signal
+    add_history_entry(cluster, "report", CLOCK_ACTOR, now)
+    journal.write_audit_entry(CLOCK_ACTOR, "matter.report", cluster.ref, now, kind=cluster.kind)
+    reporters = {person for reporter_ids in queries.reporters_of(similar).values() for person in reporter_ids}
+    dispatch(
+        cluster, first_free(line.level, queries.holders(place.path, None, now).by_office, reporters), now
+    )
+    for member in similar:
+        _bring(member, cluster, now)
+    invite(
+        cluster, ABOVE[cluster.office], CLOCK_ACTOR, now
+    )  # after merging, so that all reporters are recused
+    return cluster
 
 
-def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
-    """Return the unanswered service requests in `matter`'s community about the same duty list line that were
+def _alike(service_request: Matter, now: datetime) -> Sequence[Matter]:
+    """Return the unanswered service requests in `service_request`'s community about the same duty list line that were
     recently reported or joined.
     """
     since, neighbour = now - rules.SIGNAL_WITHIN, get_alias(Matter, "neighbour")
     joined = select(neighbour.id).where(neighbour.joined_id == Matter.id, neighbour.reported_at > since)
     query = select(Matter).join(SubjectRow, SubjectRow.id == Matter.id)
     query = query.where(
-        SubjectRow.place_id == matter.place_id,
-        Matter.line_id.in_(lists.same_lines(matter.line_id)),
+        SubjectRow.place_id == service_request.place_id,
+        Matter.line_id.in_(lists.same_lines(service_request.line_id)),
         Matter.kind == "trouble",
         Matter.state == "dispatched",
         (Matter.reported_at > since) | joined.exists(),
@@ -75,31 +79,35 @@ def _alike(matter: Matter, now: datetime) -> Sequence[Matter]:
     return db.session.scalars(query.order_by(Matter.id).limit(rules.SIGNAL_MOST)).all()
 
 
-def _people(near: Sequence[Matter], now: datetime) -> int:
+def _people(similar: Sequence[Matter], now: datetime) -> int:
     """Count the distinct people who recently reported or joined these service requests."""
-    ids = [one.id for one in near]
+    ids = [member.id for member in similar]
     query = select(func.count(Matter.reporter_id.distinct())).where(
         Matter.id.in_(ids) | Matter.joined_id.in_(ids), Matter.reported_at > now - rules.SIGNAL_WITHIN
     )
     return db.session.scalars(query).one()
 
 
-def _bring(matter: Matter, signal: Matter, now: datetime) -> None:
-    """Merge a service request into the cluster `signal` and notify its reporters."""
-    told = queries.reporters(matter)
-    add_history_entry(matter, "join", CLOCK_ACTOR, now, signal.code)
-    matter.joined_id = matter.signal_id = signal.id
-    apply_transition(matter, MACHINE, "join", by=CLOCK_ACTOR, at=now, other=signal.code)
-    matter.due_at = None
+def _bring(service_request: Matter, cluster: Matter, now: datetime) -> None:
+    """Merge a service request into the cluster `cluster` and notify its reporters."""
+    reporter_ids = queries.reporters(service_request)
+    add_history_entry(service_request, "join", CLOCK_ACTOR, now, cluster.code)
+    service_request.joined_id = service_request.signal_id = cluster.id
+    apply_transition(service_request, MACHINE, "join", by=CLOCK_ACTOR, at=now, other=cluster.code)
+    service_request.due_at = None
     db.session.flush()
-    _move_along(matter)
-    notifications.notify_about_request(told, notifications.JOINED, matter, now)
-    disclosing.closed(matter, now, signal.code)
+    _move_along(service_request)
+    notifications.notify_about_request(reporter_ids, notifications.JOINED, service_request, now)
+    disclosing.closed(service_request, now, cluster.code)
 
 
-def _move_along(matter: Matter) -> None:
-    """Repoint the service requests merged into `matter` at its own merge target, so that no chain forms."""
-    db.session.execute(update(Matter).where(Matter.joined_id == matter.id).values(joined_id=matter.joined_id))
+def _move_along(service_request: Matter) -> None:
+    """Repoint the service requests merged into `service_request` at its own merge target, so that no chain forms."""
+    db.session.execute(
+        update(Matter)
+        .where(Matter.joined_id == service_request.id)
+        .values(joined_id=service_request.joined_id)
+    )
 
 
 def select_left_behind() -> Select[int, datetime]:
@@ -125,6 +133,8 @@ def in_charge(signal: Matter, now: datetime) -> list[str]:
     """Return the names of the staff responsible for a cluster of similar service requests: holders of its assigned
     role and of the level above.
     """
-    found = queries.holders(signal.path, None, now)
+    holders = queries.holders(signal.path, None, now)
     offices = (signal.office, ABOVE[signal.office])
-    return [found.names[person] for office in offices for person in sorted(found.by_office.get(office, ()))]
+    return [
+        holders.names[person] for office in offices for person in sorted(holders.by_office.get(office, ()))
+    ]

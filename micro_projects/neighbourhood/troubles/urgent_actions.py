@@ -39,22 +39,22 @@ def order(
     add_history_entry(matter, "price", by, now, clean_public_text(why), office="officer")
     cycle = require_found(cycles.paying(matter.place_id, now.astimezone(ZONE).year), rules.NO_CYCLE)
     workers = people.holders(matter.home, now, ("worker",))
-    carries = require_found(
-        next((one.person_id for one in workers if one.person_id != by.id), None), rules.NO_WORKER
+    author_id = require_found(
+        next((worker.person_id for worker in workers if worker.person_id != by.id), None), rules.NO_WORKER
     )
-    told = words(matter)
-    said = Text(
-        title=told.title,
-        problem=told.problem,
+    base_text = words(matter)
+    text = Text(
+        title=base_text.title,
+        problem=base_text.problem,
         wish=clean_public_text(wish),
-        location=told.location,
+        location=base_text.location,
         beneficiaries=rules.BENEFIT % (len(queries.reporters(matter))),
         kind=kind,
         estimate=estimate,
     )
-    made = urgent_actions.order(by, carries, cycle, said, now, matter=matter.id)
-    _hand_over(by, matter, made, now)
-    return made
+    proposal = urgent_actions.order(by, author_id, cycle, text, now, matter=matter.id)
+    _hand_over(by, matter, proposal, now)
+    return proposal
 
 
 def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
@@ -65,21 +65,21 @@ def gate_opened(subject_id: int, kind: str, by: Actor, now: datetime) -> None:
         return
     proposal = proposals.by_id(subject_id)
     if proposal.state == "not_ratified":
-        for matter in queries.proposed(proposal.id):
-            _go_on(matter, "resume", matter.office, now)
+        for service_request in queries.proposed(proposal.id):
+            _go_on(service_request, "resume", service_request.office, now)
         return
     text = proposals.text_of(proposals.version(proposal.id, proposal.version))
     projects.bear(proposal, proposal.estimate, text.location, by, now, urgent=True)
-    for matter in queries.proposed(proposal.id):
-        built(matter, proposal, now)
+    for service_request in queries.proposed(proposal.id):
+        built(service_request, proposal, now)
 
 
-def _hand_over(by: Actor, matter: Matter, made: Proposal, now: datetime) -> None:
+def _hand_over(by: Actor, service_request: Matter, proposal: Proposal, now: datetime) -> None:
     """Link the service request to the urgent proposal and suspend its deadline."""
-    if matter.state == "dispatched":
-        apply_transition(matter, MACHINE, "price", by=by, at=now, office=matter.office)
-    add_history_entry(matter, "propose", by, now, made.code, office="officer")
-    matter.proposal_id = made.id
-    apply_transition(matter, MACHINE, "propose", by=CLOCK_ACTOR, at=now, proposal=made.id)
-    matter.due_at = None
+    if service_request.state == "dispatched":
+        apply_transition(service_request, MACHINE, "price", by=by, at=now, office=service_request.office)
+    add_history_entry(service_request, "propose", by, now, proposal.code, office="officer")
+    service_request.proposal_id = proposal.id
+    apply_transition(service_request, MACHINE, "propose", by=CLOCK_ACTOR, at=now, proposal=proposal.id)
+    service_request.due_at = None
     db.session.flush()

@@ -37,22 +37,22 @@ from micro_projects.web.transactions import begin_create
 @allow("matter.report")
 def trouble(place: str) -> Any:
     """Show the form for reporting a neighbourhood problem."""
-    here, line = places.community(place), request.args.get("line", "")
-    return _page(here, _form(here, formdata=None, duty=line, resident=request.args.get("resident")))
+    community, line = places.community(place), request.args.get("line", "")
+    return _page(community, _form(community, formdata=None, duty=line, resident=request.args.get("resident")))
 
 
 @bp.post("/c/<place>/matters/new")
 @allow("matter.report")
 def trouble_post(place: str) -> Any:
     """Submit a neighbourhood problem. Anonymous reports are rate limited by IP address."""
-    here, signed_in = places.community(place), get_actor_or_none() is not None
+    community, signed_in = places.community(place), get_actor_or_none() is not None
     if "map" in request.args:  # a pending photo is tied to one URL
-        return _marked(here)
-    form = _form(here)
+        return _marked(community)
+    form = _form(community)
     extra, status = ([], 200) if signed_in else _counted(visiting.count_report)
     if extra:
-        return _page(here, form, extra), status
-    return _send(here, form)
+        return _page(community, form, extra), status
+    return _send(community, form)
 
 
 @bp.post("/c/<place>/matters/where")
@@ -62,92 +62,92 @@ def where(place: str) -> Any:
     return _marked(places.community(place))
 
 
-def _marked(here: Place) -> Any:
+def _marked(community: Place) -> Any:
     """Re-render the report form after a map click, preserving any uploaded photo."""
-    form = _form(here)
-    form.press(map_queries.in_force(here.id))
-    unknown = get_actor_or_none() is None and request.files.get(form.photo.name)
-    extra, status = _counted(visiting.count_photo) if unknown else ([], 200)
+    form = _form(community)
+    form.press(map_queries.in_force(community.id))
+    is_anonymous_upload = get_actor_or_none() is None and request.files.get(form.photo.name)
+    extra, status = _counted(visiting.count_photo) if is_anonymous_upload else ([], 200)
     if extra:
-        return _page(here, form, extra), status
+        return _page(community, form, extra), status
     form.photo.validate(form)  # stores the photo so it need not be chosen again
-    return _page(here, form)
+    return _page(community, form)
 
 
-def _send(here: Place, form: Trouble) -> Any:
+def _send(community: Place, form: Trouble) -> Any:
     """Validate the report form, create the service request and redirect to it."""
-    by, stranger = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
-    helping = form.resident.data if "resident" in form else None
+    by, guest = get_actor_or_none(), form.stranger(get_actor_or_none() is not None)
+    resident_ref = form.resident.data if "resident" in form else None
 
-    def report(at: datetime, known: Hit | None) -> Matter:
+    def create_request(at: datetime, known: Hit | None) -> Matter:
         """Create the service request, for the assisted resident `known` if given."""
         return actions.report(
             by or VISITOR,
-            here,
+            community,
             form.text.data,
             at,
             duty=form.get_duty(),
             spot=form.spot(),
             photo=form.photo.prepared,
-            stranger=None if known else stranger,
+            stranger=None if known else guest,
             resident=known.entry if known else None,
         )
 
-    def sent(made: Matter) -> str:
+    def build_result_url(service_request: Matter) -> str:
         """Remember a reporter without an account in the session and return the request's URL."""
-        if stranger is not None and not helping:
-            visiting.follow(made.reporter_id)
-        return url_for("neighbourhood.matter", code=made.code, sent=1)
+        if guest is not None and not resident_ref:
+            visiting.follow(service_request.reporter_id)
+        return url_for("neighbourhood.matter", code=service_request.code, sent=1)
 
     return handle_form(
         form,
-        report,
-        lambda refused: _page(here, form, format_refusal_lines(refused)),
-        sent,
-        ahead=lambda: still_helped(helping),
+        create_request,
+        lambda refused: _page(community, form, format_refusal_lines(refused)),
+        build_result_url,
+        ahead=lambda: still_helped(resident_ref),
         within=begin_create,
     )
 
 
-def _counted(count: Callable[[str], None]) -> tuple[Sequence[str], int]:
-    """Apply the rate limiter `count` to the client's IP address; return error lines and an HTTP status."""
-    return attempt(lambda: count(request.remote_addr or ""))
+def _counted(limiter: Callable[[str], None]) -> tuple[Sequence[str], int]:
+    """Apply the rate limiter `limiter` to the client's IP address; return error lines and an HTTP status."""
+    return attempt(lambda: limiter(request.remote_addr or ""))
 
 
-def _form(here: Place, **kwargs: Any) -> Trouble:
+def _form(community: Place, **kwargs: Any) -> Trouble:
     """Build the problem report form for the current user, with the community's grids and duties."""
-    who = get_actor_or_none()
-    worker = may(who, "matter.help", here.id, here.path)
+    actor = get_actor_or_none()
+    worker = may(actor, "matter.help", community.id, community.path)
     return Trouble(
-        signed_in=who is not None,
+        signed_in=actor is not None,
         worker=worker,
-        grids=places.grids(here.id),
-        duties=lists.duties(here.path),
+        grids=places.grids(community.id),
+        duties=lists.duties(community.path),
         **kwargs,
     )
 
 
-def _page(here: Place, form: Trouble, extra: Any = ()) -> Any:
+def _page(community: Place, form: Trouble, extra: Any = ()) -> Any:
     """Render the problem report form with its map, allowing geolocation and dropping an out-of-area position."""
-    map_, spot = map_queries.in_force(here.id), form.spot().at
+    map_, spot = map_queries.in_force(community.id), form.spot().at
     if map_ and spot and not map_.map.extent.holds(*spot):
         form.mark(None, None)  # the user cannot clear these hidden fields
         spot, extra = None, [*dict.fromkeys([*extra, *format_refusal_lines(Refused(NO_SPOT))])]
-    answer = make_response(
+    response = make_response(
         render_template(
             "neighbourhood/troubles/report.html",
-            place=here,
+            place=community,
             form=form,
             extra=extra,
             map=map_,
             dot=map_.drawing.to.place(*spot) if map_ and spot else None,
             size=SIZES[0],
-            lines=page_queries.troubles(here.id, 5),
+            lines=page_queries.troubles(community.id, 5),
             rules=matter_rules,
         )
     )
-    answer.headers["Permissions-Policy"] = "camera=(), microphone=(), geolocation=(self)"
-    return answer
+    response.headers["Permissions-Policy"] = "camera=(), microphone=(), geolocation=(self)"
+    return response
 
 
 @bp.post("/matters/<code>/also")
@@ -156,12 +156,14 @@ def also(code: str) -> Any:
     """Add the current visitor as a reporter of an existing problem ("me too")."""
     by = get_actor_or_none()
 
-    def sent(made: Matter) -> str:
+    def build_result_url(service_request: Matter) -> str:
         """Remember an anonymous reporter in the session and return the URL of the merged request."""
         if by is None:
-            visiting.follow(made.reporter_id)
-        goes_on = queries.by_id(made.joined_id or made.id)  # a cluster, if this report triggered one
-        return url_for("neighbourhood.matter", code=goes_on.code, sent=1)
+            visiting.follow(service_request.reporter_id)
+        target = queries.by_id(
+            service_request.joined_id or service_request.id
+        )  # a cluster, if this report triggered one
+        return url_for("neighbourhood.matter", code=target.code, sent=1)
 
     return handle_form(
         None,
@@ -172,7 +174,7 @@ def also(code: str) -> Any:
             "neighbourhood/matter.html",
             **matter_page(queries.matter(code), now(), extra=format_refusal_lines(refused)),
         ),
-        sent,
+        build_result_url,
         ahead=lambda: None if by else visiting.count_report(request.remote_addr or ""),
         within=begin_create,
     )

@@ -90,8 +90,8 @@ def record_promise(by: Actor, proposal: Proposal, given: Promise, now: datetime)
     if (row.kind, row.party) == ("maintainer", "none"):
         msgid = NO_MAINTAINER
     cost = {} if row.yearly_cost is None else {"cost": row.yearly_cost}
-    named = {"code": proposal.code, "title": proposal.title, "version": row.version, **cost}
-    _disclose(proposal, row, Sentence(msgid, named), now, row.conditions)
+    params = {"code": proposal.code, "title": proposal.title, "version": row.version, **cost}
+    _disclose(proposal, row, Sentence(msgid, params), now, row.conditions)
     return row
 
 
@@ -127,28 +127,28 @@ def withdraw_promise(by: Actor, proposal: Proposal, row: WrittenPromise, reason:
     )
 
 
-def _require_whole(given: Promise, now: datetime) -> None:
+def _require_whole(promise: Promise, now: datetime) -> None:
     """Raise `Refused` unless the consent or commitment has every detail that its kind requires."""
-    require(given.kind in condition_rules.WRITTEN, condition_rules.NO_CONDITION)
-    nobody = given.party == "none"
-    require(given.party in condition_rules.PARTIES, condition_rules.NO_CONDITION)
-    require(clean_line(given.who), rules.REASON_NEEDED)
-    if given.kind == "consent":
-        require(clean_line(given.site), condition_rules.SITE_NEEDED)
-    elif not nobody:
-        costed = given.yearly_cost is not None and given.yearly_cost.fen >= 0
-        require(costed and given.starts_on is not None, condition_rules.COST_NEEDED)
-    if nobody:
-        require(clean_paragraphs(given.conditions), rules.REASON_NEEDED)
+    require(promise.kind in condition_rules.WRITTEN, condition_rules.NO_CONDITION)
+    is_not_applicable = promise.party == "none"
+    require(promise.party in condition_rules.PARTIES, condition_rules.NO_CONDITION)
+    require(clean_line(promise.who), rules.REASON_NEEDED)
+    if promise.kind == "consent":
+        require(clean_line(promise.site), condition_rules.SITE_NEEDED)
+    elif not is_not_applicable:
+        costed = promise.yearly_cost is not None and promise.yearly_cost.fen >= 0
+        require(costed and promise.starts_on is not None, condition_rules.COST_NEEDED)
+    if is_not_applicable:
+        require(clean_paragraphs(promise.conditions), rules.REASON_NEEDED)
         return
-    require(clean_line(given.signed_by) and given.signed_on is not None, condition_rules.SIGNER_NEEDED)
-    assert given.signed_on is not None
+    require(clean_line(promise.signed_by) and promise.signed_on is not None, condition_rules.SIGNER_NEEDED)
+    assert promise.signed_on is not None
     today = now.astimezone(places.calendar().zone).date()
-    require(given.signed_on <= today, condition_rules.NOT_YET_SIGNED)
-    require(given.file_id is not None, condition_rules.DOCUMENT_NEEDED)
+    require(promise.signed_on <= today, condition_rules.NOT_YET_SIGNED)
+    require(promise.file_id is not None, condition_rules.DOCUMENT_NEEDED)
 
 
-def _disclose(proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: datetime, words: str) -> None:
+def _disclose(proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: datetime, text: str) -> None:
     """Log a consent or commitment publicly, with the document's hash but not the document or signer."""
     file = files.by_ids([row.file_id]).get(row.file_id) if row.file_id is not None else None
     disclose_about(
@@ -164,7 +164,7 @@ def _disclose(proposal: Proposal, row: WrittenPromise, sentence: Sentence, now: 
             "party": row.party,
             "who": mark_person_name(row.who_told),
             "site": row.site or None,
-            "text": mark_user_text(words),
+            "text": mark_user_text(text),
             "yearly_cost": row.yearly_cost.fen if row.yearly_cost is not None else None,
             "starts_on": row.starts_on.isoformat() if row.starts_on else None,
             "signed_on": row.signed_on.isoformat() if row.signed_on else None,

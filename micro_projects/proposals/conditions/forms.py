@@ -38,7 +38,7 @@ class AspectForm(Form):
         choices=[
             SelectChoice("", _l("请选择")),
             SelectChoice("0", _l("不涉及")),
-            *(SelectChoice(str(k), _l(v)) for k, v in LIKELIHOODS.items()),
+            *(SelectChoice(str(code), _l(label)) for code, label in LIKELIHOODS.items()),
         ],
     )
     severity = SelectField(
@@ -46,7 +46,7 @@ class AspectForm(Form):
         [Optional()],
         choices=[
             SelectChoice("0", _l("（不涉及的不用选）")),
-            *(SelectChoice(str(k), _l(v)) for k, v in SEVERITIES.items()),
+            *(SelectChoice(str(code), _l(label)) for code, label in SEVERITIES.items()),
         ],
         default="0",
     )
@@ -60,10 +60,13 @@ class AspectForm(Form):
     def validate_likelihood(self, field: SelectField) -> None:
         """Reject "not applicable" when a risk was newly described with a severity or in all three text fields."""
         old = self.earlier
-        standing = (old.affected, old.harm, old.measure) if old else ()
-        new = [not adds_nothing(one.data, *standing) for one in (self.affected, self.harm, self.measure)]
-        weighed = self.severity.data in map(str, SEVERITIES)
-        if field.data == "0" and (any(new) if weighed else all(new)):
+        earlier_texts = (old.affected, old.harm, old.measure) if old else ()
+        new = [
+            not adds_nothing(text_field.data, *earlier_texts)
+            for text_field in (self.affected, self.harm, self.measure)
+        ]
+        has_severity = self.severity.data in map(str, SEVERITIES)
+        if field.data == "0" and (any(new) if has_severity else all(new)):
             raise StopValidation(_l("下面写了风险，请选发生的可能性；确实不涉及的，请清空下面写的话。"))
 
     def aspect(self, name: str) -> Aspect:
@@ -71,14 +74,14 @@ class AspectForm(Form):
         likelihood = int(self.likelihood.data or 0)
         if not likelihood:
             return Aspect(name)
-        words = (self.affected.data or "", self.harm.data or "", self.measure.data or "")
-        return Aspect(name, likelihood, int(self.severity.data or 0), *words)
+        texts = (self.affected.data or "", self.harm.data or "", self.measure.data or "")
+        return Aspect(name, likelihood, int(self.severity.data or 0), *texts)
 
     def fill(self, known: Aspect) -> None:
         """Prefill the subform from an earlier assessment's aspect."""
         self.likelihood.data, self.severity.data = str(known.likelihood), str(known.severity)
-        words = map(or_blank, (known.affected, known.harm, known.measure))
-        self.affected.data, self.harm.data, self.measure.data = words
+        texts = map(or_blank, (known.affected, known.harm, known.measure))
+        self.affected.data, self.harm.data, self.measure.data = texts
 
 
 _NAMES = {key: _l(name) for key, name in ASPECTS.items()}
@@ -138,7 +141,7 @@ class ConsentForm(_DocumentForm):
     party = RadioField(
         _l("场地权利人或管理单位"),
         [require_choice()],
-        choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in PARTIES.items()],
     )
     who = StringField(
         _l("单位名称"), [required(), at_most(80)], description=_l("不涉及场地的，写“无”。会公开。")
@@ -152,7 +155,7 @@ class MaintainerForm(_DocumentForm):
     party = RadioField(
         _l("管养单位"),
         [require_choice()],
-        choices=[SelectChoice(k, _l(v)) for k, v in PARTIES.items() if k != "none"],
+        choices=[SelectChoice(code, _l(label)) for code, label in PARTIES.items() if code != "none"],
     )
     who = StringField(_l("单位名称"), [required(), at_most(80)], description=_l("会公开。"))
     yearly_cost = MoneyField(_l("每年维护费用"), [Optional()], description=_l("不需要费用的填 0。"))

@@ -41,8 +41,8 @@ def _of_risk(text: Any, assessment_id: Any) -> ColumnElement[str]:
 
     Redactions apply across the proposal's assessments, since confirmations copy text.
     """
-    of = telling.through(RiskAssessment.proposal_id, assessment_id)
-    return telling.redact_column(text, "proposal", of, "risk.assessed", "said")
+    proposal_id = telling.through(RiskAssessment.proposal_id, assessment_id)
+    return telling.redact_column(text, "proposal", proposal_id, "risk.assessed", "said")
 
 
 class RiskAspect(Base):

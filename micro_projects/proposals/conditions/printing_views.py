@@ -28,20 +28,20 @@ def promise_sheet(code: str, kind: str) -> Any:
 
 def _sheet(code: str, kind: str) -> Document:
     """Build the printable consent or maintenance commitment document for a submitted proposal."""
-    sheet = page_queries.load_proposal_page(code)
-    p = sheet.proposal
-    require(p.number is not None, rules.NO_PROPOSAL)
-    text, consent = require_found(sheet.version, rules.NO_PROPOSAL), kind == "consent"
-    asked = (
+    details = page_queries.load_proposal_page(code)
+    proposal = details.proposal
+    require(proposal.number is not None, rules.NO_PROPOSAL)
+    text, consent = require_found(details.version, rules.NO_PROPOSAL), kind == "consent"
+    lead = (
         _("下面这件居民提案要用到您的场地。同意的话，请在这张表上签字；有条件，请写清楚。")
         if consent
         else _("下面这件居民提案办好以后，需要有人长期管养。愿意承担的单位，请在这张表上签字。")
     )
     pieces = [
-        documents.lead(asked),
+        documents.lead(lead),
         documents.facts(
             [
-                (_("提案"), f"{p.code} {p.title}"),
+                (_("提案"), f"{proposal.code} {proposal.title}"),
                 (_("地点"), text.location),
                 (_("希望怎么办"), redact_version(text).wish),
                 (_("估算"), text.estimate),
@@ -58,11 +58,11 @@ def _sheet(code: str, kind: str) -> Document:
         documents.prose(
             _(
                 "签好以后交到%(place)s服务窗口：%(address)s，电话 %(phone)s。原件存社区，不公开。",
-                place=sheet.place.name,
-                address=sheet.place.address or "—",
-                phone=sheet.place.phone or "—",
+                place=details.place.name,
+                address=details.place.address or "—",
+                phone=details.place.phone or "—",
             )
         ),
     ]
     title = _("场地权利人同意书") if consent else _("管养单位承诺书")
-    return Document(title, sheet.place.name, p.code, text.made_at, pieces)
+    return Document(title, details.place.name, proposal.code, text.made_at, pieces)

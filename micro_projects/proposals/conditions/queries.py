@@ -30,12 +30,12 @@ from micro_projects.proposals.proposal.models import Proposal
 def load_conditions(proposals: Iterable[Proposal]) -> dict[int, list[Line]]:
     """Return the status of the four ballot conditions of each proposal, by id, in one query."""
     rows = list(proposals)
-    ids = [p.id for p in rows]
-    known: dict[int, dict[str, Standing]] = defaultdict(dict)
+    ids = [proposal.id for proposal in rows]
+    records: dict[int, dict[str, Standing]] = defaultdict(dict)
     if ids:
-        for row in (Row(*one) for one in db.session.execute(*_rows_of(ids))):
-            known[row.proposal_id][row.kind] = condition_rows.standing(row)
-    return {p.id: condition_rules.lines(known[p.id], p.version) for p in rows}
+        for row in (Row(*values) for values in db.session.execute(*_rows_of(ids))):
+            records[row.proposal_id][row.kind] = condition_rows.standing(row)
+    return {proposal.id: condition_rules.lines(records[proposal.id], proposal.version) for proposal in rows}
 
 
 @built_once
@@ -108,13 +108,20 @@ def assessments(proposal_id: int) -> list[Assessed]:
     query = query.where(RiskAssessment.proposal_id == proposal_id).order_by(RiskAssessment.id.desc())
     rows = db.session.execute(query).all()
     order = list(condition_rules.ASPECTS)
-    parts: dict[int, list[Aspect]] = defaultdict(list)
+    aspects_by_id: dict[int, list[Aspect]] = defaultdict(list)
     aspects = select(RiskAspect).where(RiskAspect.assessment_id.in_([row[0].id for row in rows]))
-    for a in sorted(db.session.scalars(aspects), key=lambda a: order.index(a.aspect)):
-        parts[a.assessment_id].append(
-            Aspect(a.aspect, a.likelihood, a.severity, a.affected_told, a.harm_told, a.measure_told)
+    for aspect in sorted(db.session.scalars(aspects), key=lambda aspect: order.index(aspect.aspect)):
+        aspects_by_id[aspect.assessment_id].append(
+            Aspect(
+                aspect.aspect,
+                aspect.likelihood,
+                aspect.severity,
+                aspect.affected_told,
+                aspect.harm_told,
+                aspect.measure_told,
+            )
         )
-    return [Assessed(row[0], row[1], parts[row[0].id]) for row in rows]
+    return [Assessed(row[0], row[1], aspects_by_id[row[0].id]) for row in rows]
 
 
 def as_written(assessment_id: int) -> Sequence[RiskAspect]:
@@ -135,7 +142,11 @@ def promise(proposal_id: int, kind: str) -> WrittenPromise | None:
 
 def maintainer(proposal_id: int) -> str:
     """Return the name in the newest unrevoked maintenance commitment, or an empty string."""
-    rows = (r for r in promises(proposal_id) if r.kind == "maintainer" and r.withdrawn_at is None)
+    rows = (
+        candidate
+        for candidate in promises(proposal_id)
+        if candidate.kind == "maintainer" and candidate.withdrawn_at is None
+    )
     return next(("" if row.party == "none" else or_blank(row.who_told) for row in rows), "")
 
 

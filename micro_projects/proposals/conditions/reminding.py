@@ -71,34 +71,36 @@ def soon(now: datetime) -> Iterator[Due]:
     signed documents. If both reminder days were missed, only the later counts.
     """
     waiting = _waiting()
-    done = queries.done_keys(JOB_NAME) if waiting else set()
+    done_keys = queries.done_keys(JOB_NAME) if waiting else set()
     working_days = calendar()
-    for one in waiting:
-        days = one.cycle.pack.freeze_days
-        if now >= add_working_days(one.first_d2, days, working_days):
+    for candidate in waiting:
+        days = candidate.cycle.pack.freeze_days
+        if now >= add_working_days(candidate.first_d2, days, working_days):
             continue
-        at = {
-            left: max(one.since, add_working_days(one.first_d2, days - left, working_days))
-            for left in DAYS_LEFT
-            if left < days
+        remind_at = {
+            days_left: max(
+                candidate.since, add_working_days(candidate.first_d2, days - days_left, working_days)
+            )
+            for days_left in DAYS_LEFT
+            if days_left < days
         }
-        if one.simplified:  # its short notice leaves time for only one reminder
-            at = {0: max(one.since, one.first_d2)}
-        reached = [left for left, moment in at.items() if moment <= now]
-        if reached and f"{one.proposal_id}:{min(reached)}" not in done:
-            yield Due(f"{one.proposal_id}:{min(reached)}", at[min(reached)])
+        if candidate.simplified:  # its short notice leaves time for only one reminder
+            remind_at = {0: max(candidate.since, candidate.first_d2)}
+        reached = [days_left for days_left, moment in remind_at.items() if moment <= now]
+        if reached and f"{candidate.proposal_id}:{min(reached)}" not in done_keys:
+            yield Due(f"{candidate.proposal_id}:{min(reached)}", remind_at[min(reached)])
 
 
 def remind(due: Due, now: datetime) -> None:
     """Notify the author of any signed documents that the proposal still lacks."""
     proposal = queries.by_id(int(due.key.partition(":")[0]))
-    lacks = [kind for kind in conditions.unmet(proposal) if kind in WRITTEN]
+    missing = [kind for kind in conditions.unmet(proposal) if kind in WRITTEN]
     until = conditions.find_deadline(queries.cycle_of(proposal), proposal.simplified)
-    if lacks and until and now < until:
-        told = build_message(
-            REMIND, title=proposal.title, why=[build_message(LACKS[kind]) for kind in lacks], until=until
+    if missing and until and now < until:
+        message = build_message(
+            REMIND, title=proposal.title, why=[build_message(LACKS[kind]) for kind in missing], until=until
         )
-        send_notification([proposal.author_id], told, f"/proposals/{proposal.code}/conditions", now)
+        send_notification([proposal.author_id], message, f"/proposals/{proposal.code}/conditions", now)
 
 
 JOB = Job(JOB_NAME, soon, remind, among=Proposal.state == "advanced")

@@ -44,19 +44,19 @@ def assess_risk(
     """
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
     _require_may(by, proposal)
-    given = [_clean(a) for a in aspects]
-    missing = condition_rules.incomplete(given)
+    cleaned = [_clean(aspect) for aspect in aspects]
+    missing = condition_rules.incomplete(cleaned)
     if missing:
         raise Refused(condition_rules.ASPECT_MISSING, aspect=condition_rules.ASPECTS[missing])
     require(clean_line(who), rules.REASON_NEEDED)
-    row = _write(by, proposal, clean_line(who)[:80], given, None, now)
+    row = _write(by, proposal, clean_line(who)[:80], cleaned, None, now)
     journal.write_audit_entry(
         by,
         "proposal.assess_risk",
         proposal.ref,
         now,
         version=row.version,
-        level=condition_rules.level(given),
+        level=condition_rules.level(cleaned),
         hearing=row.hearing,
     )
     return row
@@ -66,11 +66,13 @@ def confirm_risk(by: Actor, proposal: Proposal, now: datetime) -> RiskAssessment
     """Confirm the newest risk assessment for an amended text or after a hearing, and return the new record."""
     permit(by, "proposal.assess_risk", proposal.place_id, proposal.path)
     _require_may(by, proposal)
-    known = condition_queries.assessments(proposal.id)
-    require(known, condition_rules.NOT_ASSESSED)
-    newest = known[0]
+    assessments = condition_queries.assessments(proposal.id)
+    require(assessments, condition_rules.NOT_ASSESSED)
+    newest = assessments[0]
     state = next(
-        x.state for x in condition_queries.load_conditions([proposal])[proposal.id] if x.kind == "risk"
+        condition.state
+        for condition in condition_queries.load_conditions([proposal])[proposal.id]
+        if condition.kind == "risk"
     )
     require(state != "met", condition_rules.RISK_STANDS)
     if state == "hearing":
@@ -99,14 +101,18 @@ def hearing_of(proposal: Proposal, *, anew: bool = False) -> str:
     """
     if not proposal_hooks.find_completed_hearing.is_implemented():
         return ""
-    known = [
-        one.assessment
-        for one in condition_queries.assessments(proposal.id)
-        if not anew or (one.assessment.version == proposal.version and one.level == "high")
+    assessments = [
+        details.assessment
+        for details in condition_queries.assessments(proposal.id)
+        if not anew or (details.assessment.version == proposal.version and details.level == "high")
     ]
-    assessed = next((one.version for one in known if one.confirms_id is None), proposal.version)
-    since = queries.version(proposal.id, assessed).made_at
-    return proposal_hooks.find_completed_hearing(proposal.id, since) or (known[0].hearing if known else "")
+    assessed_version = next(
+        (assessment.version for assessment in assessments if assessment.confirms_id is None), proposal.version
+    )
+    since = queries.version(proposal.id, assessed_version).made_at
+    return proposal_hooks.find_completed_hearing(proposal.id, since) or (
+        assessments[0].hearing if assessments else ""
+    )
 
 
 def _require_may(by: Actor, proposal: Proposal) -> None:
@@ -115,16 +121,16 @@ def _require_may(by: Actor, proposal: Proposal) -> None:
     require_no_interest(by, proposal)
 
 
-def _clean(given: Aspect) -> Aspect:
+def _clean(aspect: Aspect) -> Aspect:
     """Return the aspect with its text normalised and truncated, or dropped if it does not apply."""
-    if not given.applies:
-        return Aspect(given.aspect, given.likelihood, given.severity)
-    words = (clean_paragraphs(text)[:LONGEST] for text in (given.affected, given.harm, given.measure))
-    return Aspect(given.aspect, given.likelihood, given.severity, *words)
+    if not aspect.applies:
+        return Aspect(aspect.aspect, aspect.likelihood, aspect.severity)
+    texts = (clean_paragraphs(text)[:LONGEST] for text in (aspect.affected, aspect.harm, aspect.measure))
+    return Aspect(aspect.aspect, aspect.likelihood, aspect.severity, *texts)
 
 
 def _write(
-    by: Actor, proposal: Proposal, who: str, aspects: list[Aspect], confirms: int | None, now: datetime
+    by: Actor, proposal: Proposal, assessor: str, aspects: list[Aspect], confirms: int | None, now: datetime
 ) -> RiskAssessment:
     """Insert, publish and return a risk assessment. If it `confirms` another, that one's aspects are copied."""
     row = RiskAssessment(
@@ -132,39 +138,39 @@ def _write(
         version=proposal.version,
         by_id=by.id,
         at=now,
-        who=who,
+        who=assessor,
         confirms_id=confirms,
         hearing=hearing_of(proposal, anew=confirms is None),
     )
     db.session.add(row)
     db.session.flush()
-    kept = aspects if confirms is None else condition_queries.as_written(confirms)
+    stored_aspects = aspects if confirms is None else condition_queries.as_written(confirms)
     db.session.add_all(
         RiskAspect(
             assessment_id=row.id,
-            aspect=a.aspect,
-            likelihood=a.likelihood,
-            severity=a.severity,
-            affected=a.affected,
-            harm=a.harm,
-            measure=a.measure,
+            aspect=aspect.aspect,
+            likelihood=aspect.likelihood,
+            severity=aspect.severity,
+            affected=aspect.affected,
+            harm=aspect.harm,
+            measure=aspect.measure,
         )
-        for a in kept
+        for aspect in stored_aspects
     )
     db.session.flush()
     _disclose(proposal, Assessed(row, "", aspects), now)
     return row
 
 
-def _disclose(proposal: Proposal, made: Assessed, now: datetime) -> None:
+def _disclose(proposal: Proposal, details: Assessed, now: datetime) -> None:
     """Write the public log entry for a risk assessment."""
-    row = made.assessment
-    waits = made.level == "high" and not row.hearing
+    row = details.assessment
+    needs_hearing = details.level == "high" and not row.hearing
     disclose_about(
         proposal,
         "risk.assessed",
         build_message(
-            HEARING if waits else SENTENCES[made.level],
+            HEARING if needs_hearing else SENTENCES[details.level],
             code=proposal.code,
             title=proposal.title,
             version=row.version,
@@ -174,21 +180,21 @@ def _disclose(proposal: Proposal, made: Assessed, now: datetime) -> None:
             "proposal": proposal.code,
             "version": row.version,
             "assessed_by": row.who,
-            "level": made.level,
-            "aspects": [_aspect_facts(a) for a in made.aspects],
+            "level": details.level,
+            "aspects": [_aspect_facts(aspect) for aspect in details.aspects],
             "confirms_earlier": row.confirms_id is not None,
             "hearing": row.hearing or None,
         },
     )
 
 
-def _aspect_facts(a: Aspect) -> dict[str, object]:
+def _aspect_facts(aspect: Aspect) -> dict[str, object]:
     """Return a risk aspect as public log facts."""
     return {
-        "aspect": a.aspect,
-        "likelihood": a.likelihood,
-        "severity": a.severity,
-        "affected": mark_user_text(a.affected),
-        "harm": mark_user_text(a.harm),
-        "measure": mark_user_text(a.measure),
+        "aspect": aspect.aspect,
+        "likelihood": aspect.likelihood,
+        "severity": aspect.severity,
+        "affected": mark_user_text(aspect.affected),
+        "harm": mark_user_text(aspect.harm),
+        "measure": mark_user_text(aspect.measure),
     }

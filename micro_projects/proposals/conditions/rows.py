@@ -51,8 +51,8 @@ def columns(proposal_id: Any, kind: Any, **given: Any) -> list[ColumnElement[Any
     """Return the labelled columns for one branch of the UNION that loads proposals' ballot conditions, with
     defaults for those not `given`.
     """
-    every = {"proposal_id": proposal_id, "kind": kind, **_DEFAULTS, **given}
-    return [every[name].label(name) for name in Row._fields]
+    all_columns = {"proposal_id": proposal_id, "kind": kind, **_DEFAULTS, **given}
+    return [all_columns[name].label(name) for name in Row._fields]
 
 
 def amount(column: Any) -> ColumnElement[int]:
@@ -66,10 +66,10 @@ def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     """
     newest = select(func.max(RiskAssessment.id)).where(RiskAssessment.proposal_id.in_(ids))
     worst, other = get_alias(RiskAspect, "worst"), get_alias(RiskAssessment, "of that version")
-    own = select(func.max(RiskAspect.likelihood * RiskAspect.severity)).where(
+    top_score = select(func.max(RiskAspect.likelihood * RiskAspect.severity)).where(
         RiskAspect.assessment_id == RiskAssessment.id
     )
-    ever = (
+    top_score_ever = (
         select(func.max(worst.likelihood * worst.severity))
         .join(other, other.id == worst.assessment_id)
         .where(other.proposal_id == RiskAssessment.proposal_id, other.version == RiskAssessment.version)
@@ -81,8 +81,8 @@ def risks(ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
             version=RiskAssessment.version,
             who=RiskAssessment.who,
             at=RiskAssessment.at,
-            score=func.coalesce(own.correlate(RiskAssessment).scalar_subquery(), 0),
-            worst=func.coalesce(ever.correlate(RiskAssessment).scalar_subquery(), 0),
+            score=func.coalesce(top_score.correlate(RiskAssessment).scalar_subquery(), 0),
+            worst=func.coalesce(top_score_ever.correlate(RiskAssessment).scalar_subquery(), 0),
             note=RiskAssessment.hearing,
         )
     ).where(RiskAssessment.id.in_(newest.group_by(RiskAssessment.proposal_id)))

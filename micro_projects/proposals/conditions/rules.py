@@ -153,7 +153,7 @@ class Aspect:
         if not self.applies:
             return self.likelihood == 0 and self.severity == 0
         scored = self.likelihood in LIKELIHOODS and self.severity in SEVERITIES
-        return scored and all(words.strip() for words in (self.affected, self.harm, self.measure))
+        return scored and all(text.strip() for text in (self.affected, self.harm, self.measure))
 
     @property
     def score(self) -> int:
@@ -175,13 +175,13 @@ def level_of(score: int) -> str:
 
 def level(aspects: Iterable[Aspect]) -> str:
     """Return the overall risk level, which is that of the worst aspect."""
-    return level_of(max((a.score for a in aspects), default=0))
+    return level_of(max((aspect.score for aspect in aspects), default=0))
 
 
 def incomplete(aspects: Iterable[Aspect]) -> str | None:
     """Return the key of the first missing or incomplete risk aspect, or None."""
-    given = {a.aspect: a for a in aspects}
-    return next((key for key in ASPECTS if key not in given or not given[key].complete), None)
+    by_key = {aspect.aspect: aspect for aspect in aspects}
+    return next((key for key in ASPECTS if key not in by_key or not by_key[key].complete), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -222,13 +222,13 @@ class Line:
 
     def facts(self) -> dict[str, object]:
         """Return this ballot condition's status as JSON facts for the deliberation notice (D2)."""
-        there = self.standing
-        cost = there.yearly_cost if there else None
+        record = self.standing
+        cost = record.yearly_cost if record else None
         return {
             "condition": self.kind,
             "condition_state": self.state,
-            "level": (there.level or None) if there else None,
-            "who": mark_person_name(there.who) if there else "",
+            "level": (record.level or None) if record else None,
+            "who": mark_person_name(record.who) if record else "",
             "yearly_cost": cost.fen if cost is not None else None,
         }
 

@@ -66,18 +66,20 @@ def cycle_conditions(place: str, year: Slug) -> Any:
 @allow("proposal.read")
 def conditions(code: str) -> Any:
     """Show the status of a proposal's four ballot conditions and who must act by when."""
-    actor, sheet = get_actor_or_none(), page_queries.load_proposal_page(code)
-    p = sheet.proposal
-    require(p.number is not None, rules.NO_PROPOSAL)
-    deferred = deferring.why(sheet)
-    may_record = p.state in condition_rules.OPEN and may(actor, "proposal.condition", p.place_id, p.path)
+    actor, details = get_actor_or_none(), page_queries.load_proposal_page(code)
+    proposal = details.proposal
+    require(proposal.number is not None, rules.NO_PROPOSAL)
+    deferred = deferring.why(details)
+    may_record = proposal.state in condition_rules.OPEN and may(
+        actor, "proposal.condition", proposal.place_id, proposal.path
+    )
     return render_template(
         "proposals/conditions/conditions.html",
-        sheet=sheet,
-        p=p,
-        lines=condition_queries.load_conditions([p])[p.id],
-        promises=condition_queries.promises(p.id),
-        until=condition_queries.freeze_by(sheet.cycle),
+        sheet=details,
+        p=proposal,
+        lines=condition_queries.load_conditions([proposal])[proposal.id],
+        promises=condition_queries.promises(proposal.id),
+        until=condition_queries.freeze_by(details.cycle),
         at=now(),
         deferred=showing.said(deferred) if deferred else "",
         may_record=may_record,
@@ -96,20 +98,26 @@ def risk(code: str) -> Any:
 def _risk_page(code: str, extra: Any = ()) -> str:
     """Render a proposal's risk page with any error lines."""
     actor = get_actor_or_none()
-    sheet = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
-    p = sheet.proposal
-    require(p.number is not None, rules.NO_PROPOSAL)
-    open_ = p.state in condition_rules.OPEN and may(actor, "proposal.assess_risk", p.place_id, p.path)
-    line = next(one for one in condition_queries.load_conditions([p])[p.id] if one.kind == "risk")
-    record_version(p.version)
+    details = page_queries.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
+    proposal = details.proposal
+    require(proposal.number is not None, rules.NO_PROPOSAL)
+    is_open = proposal.state in condition_rules.OPEN and may(
+        actor, "proposal.assess_risk", proposal.place_id, proposal.path
+    )
+    line = next(
+        condition
+        for condition in condition_queries.load_conditions([proposal])[proposal.id]
+        if condition.kind == "risk"
+    )
+    record_version(proposal.version)
     return render_template(
         "proposals/conditions/risk.html",
-        sheet=sheet,
-        p=p,
+        sheet=details,
+        p=proposal,
         line=line,
-        assessments=condition_queries.assessments(p.id),
-        may_assess=open_ and not sheet.stands_aside,
-        hearing=risk_actions.hearing_of(p) if open_ and line.state == "hearing" else "",
+        assessments=condition_queries.assessments(proposal.id),
+        may_assess=is_open and not details.stands_aside,
+        hearing=risk_actions.hearing_of(proposal) if is_open and line.state == "hearing" else "",
         form=PlainForm(formdata=None),
         extra=list(extra),
         **{**WORDS, **SHOWN},
@@ -122,9 +130,9 @@ def assessing(code: str) -> Any:
     """Show the risk assessment form, prefilled from the newest assessment."""
     proposal = queries.by_code(code)
     require_no_interest(get_actor(), proposal)
-    form, known = RiskForm(), condition_queries.assessments(proposal.id)
-    if known:
-        form.fill(known[0].assessment.who, known[0].aspects)
+    form, assessments = RiskForm(), condition_queries.assessments(proposal.id)
+    if assessments:
+        form.fill(assessments[0].assessment.who, assessments[0].aspects)
     return _assess_page(code, form)
 
 
@@ -133,17 +141,17 @@ def assessing(code: str) -> Any:
 def assess(code: str) -> Any:
     """Assess the risk of the version in force."""
     form, proposal = RiskForm(), queries.by_code(code)
-    if known := condition_queries.assessments(proposal.id):
-        form.began_with(known[0].aspects)
+    if assessments := condition_queries.assessments(proposal.id):
+        form.began_with(assessments[0].aspects)
 
-    def do(at: datetime) -> None:
+    def save_assessment(at: datetime) -> None:
         """Save the assessment unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
         risk_actions.assess_risk(get_actor(), proposal, form.who.data, form.aspects(), at)
 
     return handle_form(
         form,
-        do,
+        save_assessment,
         lambda refused: _assess_page(code, form, format_refusal_lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
@@ -156,14 +164,14 @@ def confirm_risk(code: str) -> Any:
     """Confirm that the newest risk assessment still applies."""
     proposal = queries.by_code(code)
 
-    def do(at: datetime) -> None:
+    def confirm_assessment(at: datetime) -> None:
         """Confirm the assessment unless the proposal's text changed since the page was loaded."""
         require_unchanged(proposal.version)
         risk_actions.confirm_risk(get_actor(), proposal, at)
 
     return handle_form(
         None,
-        do,
+        confirm_assessment,
         lambda refused: _risk_page(code, format_refusal_lines(refused)),
         url_for("proposals.risk", code=code),
         within=publish,
@@ -190,7 +198,7 @@ def promise_post(code: str, promise_kind: str) -> Any:
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form, proposal = PROMISES[promise_kind](), queries.by_code(code)
 
-    def do(at: datetime) -> None:
+    def save_promise(at: datetime) -> None:
         """Record the site consent or maintenance commitment unless the proposal's text changed since the page was
         loaded.
         """
@@ -201,7 +209,7 @@ def promise_post(code: str, promise_kind: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        save_promise,
         lambda refused: _promise_page(code, promise_kind, form, format_refusal_lines(refused)),
         url_for("proposals.conditions", code=code),
         within=publish,
@@ -217,7 +225,7 @@ def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
         with force_chinese():
             name = _(condition_rules.CONDITIONS[kind])
             alt = _("提案%(code)s的%(kind)s", code=proposal.code, kind=name)
-        kept = file_actions.attach_file(
+        file = file_actions.attach_file(
             get_actor(),
             form.document.prepared,
             proposal.ref,
@@ -227,7 +235,7 @@ def _promise(kind: str, form: Any, proposal: Proposal, at: datetime) -> Promise:
             at,
             public=False,
         )
-        file_id = kept.id
+        file_id = file.id
     consent = kind == "consent"
     return Promise(
         kind,
@@ -291,7 +299,7 @@ def take_back(code: str, promise_kind: str) -> Any:
     require(promise_kind in PROMISES, condition_rules.NO_CONDITION)
     form, proposal = TakeBackForm(), queries.by_code(code)
 
-    def do(at: datetime) -> None:
+    def revoke_promise(at: datetime) -> None:
         """Revoke the proposal's newest site consent or maintenance commitment, or raise `Refused` if there is none."""
         row = condition_queries.promise(proposal.id, promise_kind)
         require(row is not None, condition_rules.NO_CONDITION)
@@ -300,7 +308,7 @@ def take_back(code: str, promise_kind: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        revoke_promise,
         lambda refused: _take_back_page(code, promise_kind, form, format_refusal_lines(refused)),
         url_for("proposals.conditions", code=code),
         within=publish,
@@ -315,12 +323,12 @@ def _take_back_page(code: str, kind: str, form: Any, extra: Any = ()) -> str:
 
 def _form_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str = "") -> str:
     """Render a ballot condition form. Raises `Refused` unless the user has permission `act_name` for the proposal."""
-    sheet = page_queries.load_proposal_page(code)
-    p = sheet.proposal
-    require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)
-    open_ = p.state in condition_rules.OPEN
-    shown = {**WORDS, **SHOWN}
-    record_version(p.version)
+    details = page_queries.load_proposal_page(code)
+    proposal = details.proposal
+    require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
+    is_open = proposal.state in condition_rules.OPEN
+    labels = {**WORDS, **SHOWN}
+    record_version(proposal.version)
     return render_template(
-        template, sheet=sheet, p=p, form=form, kind=kind, open=open_, extra=list(extra), **shown
+        template, sheet=details, p=proposal, form=form, kind=kind, open=is_open, extra=list(extra), **labels
     )

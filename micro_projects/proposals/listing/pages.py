@@ -33,26 +33,33 @@ SORTS = {
 def render_proposals(community: Place, cycle: Cycle) -> str:
     """Render the cycle's proposals that match the query string."""
     group = read_choice("part", GROUPS)
-    wanted = card_queries.ProposalFilter(
+    filters = card_queries.ProposalFilter(
         states=GROUPS[group][1] if group else (),
         kind=read_choice("kind", KINDS),
         words=clean_line(request.args.get("q", "")[:80]),
         sort=read_choice("sort", SORTS),
     )
-    rows = card_queries.list_cards(cycle.id, wanted, paging.after_id(), paging.SIZE + 1)
+    rows = card_queries.list_cards(cycle.id, filters, paging.after_id(), paging.SIZE + 1)
     page = paging.page(rows, lambda row: row.number)
     counts, stopped = counts_and_stopped(cycle.id)
     # Urgent orders are listed, but no resident proposed them.
-    ordered = sum(counts.get(state, 0) for state in GROUPS["urgent"][1])
-    ordered += sum(state == "withdrawn" for state in stopped.values())
-    markers = [Row(r.number, r.code, r.title, url_for("proposals.proposal", code=r.code)) for r in page.rows]
+    urgent_count = sum(counts.get(state, 0) for state in GROUPS["urgent"][1])
+    urgent_count += sum(state == "withdrawn" for state in stopped.values())
+    markers = [
+        Row(card.number, card.code, card.title, url_for("proposals.proposal", code=card.code))
+        for card in page.rows
+    ]
     return render_template(
         "proposals/listing.html",
         place=community,
         cycle=cycle,
-        other_cycles=[one for one in cycles.of_place(community.id) if one.pack_hash and one.id != cycle.id],
+        other_cycles=[
+            other_cycle
+            for other_cycle in cycles.of_place(community.id)
+            if other_cycle.pack_hash and other_cycle.id != cycle.id
+        ],
         rows=page.rows,
-        wanted=wanted,
+        wanted=filters,
         group=group,
         map=located(markers, points.of([row.code for row in page.rows])),
         parts=_list_tabs(group, counts),
@@ -60,7 +67,7 @@ def render_proposals(community: Place, cycle: Cycle) -> str:
         sort_options=list_options(SORTS),
         next_url=build_list_url(after=page.next_key) if page.next_key else "",
         first_url=build_list_url() if paging.after() else "",
-        total=sum(counts.values()) - ordered,
+        total=sum(counts.values()) - urgent_count,
         stopped=dict.fromkeys(stopped, STEPS["proposal.stop"]),
         states=get_list_labels(cycle.pack),
         tones=TONES,

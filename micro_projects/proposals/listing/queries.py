@@ -27,7 +27,7 @@ def select_counts(cycle_id: int) -> Select[str, int]:
 def counts_and_stopped(cycle_id: int) -> tuple[dict[str, int], dict[str, str]]:
     """Return a cycle's proposal counts by state, and the states of its stopped urgent orders by code."""
     rows = db.session.execute(*_counts_and_stopped(cycle_id)).all()
-    counts = {state: n for state, n, code in rows if code is None}
+    counts = {state: count for state, count, code in rows if code is None}
     return counts, {code: state for state, _, code in rows if code is not None}
 
 

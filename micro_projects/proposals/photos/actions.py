@@ -59,9 +59,9 @@ def copies(by: Actor, proposal: Proposal) -> list[tuple[Prepared, str]]:
     """
     permit(by, "proposal.carry", proposal.place_id, proposal.path)
     require_author(by, proposal)
-    made = []
+    prepared_copies = []
     for _number, file in queries.of(proposal.id):
         with suppress(FileNotFoundError):  # a missing file must not block the proposal
             if not file.is_withheld:
-                made.append((prepare_copy(file), file.alt))
-    return made
+                prepared_copies.append((prepare_copy(file), file.alt))
+    return prepared_copies

@@ -29,8 +29,8 @@ def is_authors(by: Actor, file: File) -> bool | None:
     """Return whether the actor wrote the proposal that this photo belongs to; None if the file is not a proposal
     photo.
     """
-    beside = (ProposalPhoto.proposal_id == Proposal.id, ProposalPhoto.file_id == file.id)
-    return db.session.scalar(select(Proposal.author_id == by.person_id).where(*beside))
+    conditions = (ProposalPhoto.proposal_id == Proposal.id, ProposalPhoto.file_id == file.id)
+    return db.session.scalar(select(Proposal.author_id == by.person_id).where(*conditions))
 
 
 def only_for() -> ScalarSelect[int]:

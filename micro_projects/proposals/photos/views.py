@@ -37,14 +37,14 @@ def add_photo(code: str) -> Any:
     """Upload a photo to a proposal."""
     form = ProposalPhotoForm()
 
-    def do(at: datetime) -> None:
+    def save_photo(at: datetime) -> None:
         """Attach the uploaded photo, using the title as its default description."""
-        proposal, taken = queries.by_code(code), require_found(form.photo.prepared, file_rules.EMPTY)
-        photo_actions.add_photo(get_actor(), proposal, taken, form.shows.data or proposal.title, at)
+        proposal, photo = queries.by_code(code), require_found(form.photo.prepared, file_rules.EMPTY)
+        photo_actions.add_photo(get_actor(), proposal, photo, form.shows.data or proposal.title, at)
 
     return handle_form(
         form,
-        do,
+        save_photo,
         lambda refused: _page(form, code, refused),
         url_for("proposals.photos", code=code),
         within=begin_create,
@@ -66,15 +66,15 @@ def remove_photo(code: str, number: int) -> Any:
 
 def _page(form: ProposalPhotoForm, code: str, refused: Refused | None = None) -> str:
     """Render the photo page. Raises `Refused` unless the user may still change the proposal's photos."""
-    sheet = page_queries.load_proposal_page(code)
-    require_author(get_actor(), sheet.proposal)
-    require(sheet.proposal.state in photo_rules.STATES, photo_rules.TOO_LATE)
+    details = page_queries.load_proposal_page(code)
+    require_author(get_actor(), details.proposal)
+    require(details.proposal.state in photo_rules.STATES, photo_rules.TOO_LATE)
     return render_template(
         "proposals/photos.html",
         form=form,
-        sheet=sheet,
-        p=sheet.proposal,
-        photos=photo_queries.of(sheet.proposal.id),
+        sheet=details,
+        p=details.proposal,
+        photos=photo_queries.of(details.proposal.id),
         most=photo_rules.MOST,
         extra=format_refusal_lines(refused),
     )

@@ -22,9 +22,9 @@ def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> Pro
     """Store and return a proposal's new map position: a point, only a grid, or none."""
     permit(by, "proposal.set_point", proposal.place_id, proposal.path)
     behalf = require_author(by, proposal)
-    late = point_rules.in_time(proposal.state, author=not is_worker(by, proposal.path))
-    if late:
-        raise Refused(late)
+    refusal = point_rules.in_time(proposal.state, author=not is_worker(by, proposal.path))
+    if refusal:
+        raise Refused(refusal)
     map_ = require_found(map_queries.in_force(proposal.place_id), point_rules.NO_MAP)
     grid = where.grid
     if where.at is not None:
@@ -57,11 +57,11 @@ def set_point(by: Actor, proposal: Proposal, where: Where, now: datetime) -> Pro
 
 def carry_point(by: Actor, old: Proposal, proposal: Proposal, now: datetime) -> None:
     """Copy the map position of `old` to the proposal carried over from it, if the current map covers it."""
-    known = queries.newest(old.id)
-    if known is None:
+    point = queries.newest(old.id)
+    if point is None:
         return
-    map_ = map_queries.edition(known.map_id)
-    if known.lon is not None and known.lat is not None and map_.map.extent.holds(known.lon, known.lat):
-        set_point(by, proposal, Where((known.lon, known.lat)), now)
-    elif known.grid in map_.grids:
-        set_point(by, proposal, Where(grid=known.grid), now)
+    map_ = map_queries.edition(point.map_id)
+    if point.lon is not None and point.lat is not None and map_.map.extent.holds(point.lon, point.lat):
+        set_point(by, proposal, Where((point.lon, point.lat)), now)
+    elif point.grid in map_.grids:
+        set_point(by, proposal, Where(grid=point.grid), now)

@@ -28,8 +28,8 @@ class PointForm(Form):
 
     def shown_size(self) -> int:
         """Return the requested map width if allowed, otherwise the smallest."""
-        asked = self.width.data or request.args.get("width", type=int)
-        return asked if asked in SIZES else SIZES[0]
+        width = self.width.data or request.args.get("width", type=int)
+        return width if width in SIZES else SIZES[0]
 
     def says_something(self) -> bool:
         """Return whether a click, grid or removal was submitted; if not, add a form error."""

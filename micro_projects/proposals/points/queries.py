@@ -38,26 +38,26 @@ def of(codes: Sequence[str]) -> dict[str, Point]:
     return _points(*_of_several(codes)) if codes else {}
 
 
-def _points(query: Located, given: dict[str, Any]) -> dict[str, Point]:
-    """Run a query for proposals' map positions with the parameters `given`; return the points by proposal code,
+def _points(query: Located, params: dict[str, Any]) -> dict[str, Point]:
+    """Run a query for proposals' map positions with the parameters `params`; return the points by proposal code,
     omitting removed ones.
     """
-    rows = db.session.execute(query, given)
+    rows = db.session.execute(query, params)
     points = [
-        _as_drawn_now(Point(code, id_, lon, lat, grid or ""), set_on)
-        for code, id_, lon, lat, grid, set_on in rows
+        _as_drawn_now(Point(code, id_, lon, lat, grid or ""), original_map_id)
+        for code, id_, lon, lat, grid, original_map_id in rows
     ]
     for map_id, grid in {(row.map_id, row.grid) for row in points if row.grid}:
         map_queries.learn(map_id, grid)
     return {row.code: row for row in points if row.lon is not None or row.grid}
 
 
-def _as_drawn_now(point: Point, set_on: int) -> Point:
-    """Return the point with its grid recomputed if the map has changed since edition `set_on`."""
-    if set_on == point.map_id or point.lon is None or point.lat is None:
+def _as_drawn_now(point: Point, original_map_id: int) -> Point:
+    """Return the point with its grid recomputed if the map has changed since edition `original_map_id`."""
+    if original_map_id == point.map_id or point.lon is None or point.lat is None:
         return point
-    map_, at = map_queries.edition(point.map_id).map, (point.lon, point.lat)
-    return point._replace(grid=map_.grid_at(*at)) if map_.extent.holds(*at) else point
+    map_, position = map_queries.edition(point.map_id).map, (point.lon, point.lat)
+    return point._replace(grid=map_.grid_at(*position)) if map_.extent.holds(*position) else point
 
 
 Located = Select[*tuple[Any, ...]]

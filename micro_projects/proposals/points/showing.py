@@ -37,20 +37,24 @@ def located(rows: Sequence[Row], points: Mapping[str, Point]) -> Located | None:
     """Return the map with numbered markers and per-grid lists for the proposals in `rows`, or None if none has a
     position in `points`.
     """
-    known = [(row, points[row.code]) for row in rows if row.code in points]
-    if not known:
+    placed = [(row, points[row.code]) for row in rows if row.code in points]
+    if not placed:
         return None
-    map_ = map_queries.edition(known[0][1].map_id)
-    to = map_.drawing.to
+    map_ = map_queries.edition(placed[0][1].map_id)
+    projection = map_.drawing.to
     dots = [
-        Dot(row.number, row.title, row.url, *to.place(point.lon, point.lat))
-        for row, point in known
-        if point.lon is not None and point.lat is not None and to.extent.holds(point.lon, point.lat)
+        Dot(row.number, row.title, row.url, *projection.place(point.lon, point.lat))
+        for row, point in placed
+        if point.lon is not None and point.lat is not None and projection.extent.holds(point.lon, point.lat)
     ]
-    by_grid = {code: [row for row, point in known if point.grid == code] for code in (*map_.grids, "")}
-    parts = [(map_.name(code) or _("网格之外"), found) for code, found in by_grid.items() if found]
+    by_grid = {code: [row for row, point in placed if point.grid == code] for code in (*map_.grids, "")}
+    parts = [
+        (map_.name(code) or _("网格之外"), grid_rows) for code, grid_rows in by_grid.items() if grid_rows
+    ]
     missing = [row for row in rows if row.code not in points]
-    return Located(map_, apart(dots, to), parts + ([(_("没有标在地图上"), missing)] if missing else []))
+    return Located(
+        map_, apart(dots, projection), parts + ([(_("没有标在地图上"), missing)] if missing else [])
+    )
 
 
 def grid_names(points: Mapping[str, Point]) -> dict[str, str]:

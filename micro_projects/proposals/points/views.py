@@ -37,14 +37,14 @@ def point(code: str) -> Any:
 @allow("proposal.set_point")
 def set_point(code: str) -> Any:
     """Save a proposal's map position."""
-    form, sheet = PointForm(), page_queries.load_proposal_page(code)
-    map_ = _map(sheet.proposal)
+    form, details = PointForm(), page_queries.load_proposal_page(code)
+    map_ = _map(details.proposal)
     form.grid.choices = _choices(map_)
     if not form.validate() or not form.says_something():
         return _page(form, code), 422
     return handle_form(
         None,
-        lambda at: point_actions.set_point(get_actor(), sheet.proposal, form.where(map_.drawing.to), at),
+        lambda at: point_actions.set_point(get_actor(), details.proposal, form.where(map_.drawing.to), at),
         lambda refused: _page(form, code, format_refusal_lines(refused)),
         address(code),
     )
@@ -52,25 +52,25 @@ def set_point(code: str) -> Any:
 
 def _page(form: PointForm, code: str, extra: Any = ()) -> str:
     """Render the map position form. Raises `Refused` unless the user may set the position now."""
-    sheet = page_queries.load_proposal_page(code)
-    p, by = sheet.proposal, get_actor()
-    require_author(by, p)
-    late = point_rules.in_time(p.state, author=not is_worker(by, p.path))
-    if late:
-        raise Refused(late)
-    map_, known = _map(p), point_queries.newest(p.id)
+    details = page_queries.load_proposal_page(code)
+    proposal, by = details.proposal, get_actor()
+    require_author(by, proposal)
+    refusal = point_rules.in_time(proposal.state, author=not is_worker(by, proposal.path))
+    if refusal:
+        raise Refused(refusal)
+    map_, current_point = _map(proposal), point_queries.newest(proposal.id)
     form.grid.choices = _choices(map_)
-    if known and not form.is_submitted():
-        form.grid.data = known.grid
-    text = sheet.version or sheet.draft
+    if current_point and not form.is_submitted():
+        form.grid.data = current_point.grid
+    text = details.version or details.draft
     return render_template(
         "proposals/point.html",
-        sheet=sheet,
-        p=p,
+        sheet=details,
+        p=proposal,
         form=form,
         map=map_,
-        known=known,
-        spot=spot(map_, known),
+        known=current_point,
+        spot=spot(map_, current_point),
         location=text.location if text else "",
         sizes=SIZES,
         size=form.shown_size(),

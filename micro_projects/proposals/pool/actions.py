@@ -30,14 +30,14 @@ def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -
     """
     permit(by, "proposal.admit", proposal.place_id, proposal.path)
     MACHINE.target(proposal.state, "admit")
-    author, pack = [proposal.author_id], cycle.pack
+    author, ruleset = [proposal.author_id], cycle.pack
     facts: dict[str, object] = {"year": cycle.year, "batch": cycle.batch}
     try:
         actions.require_within_cap(cycle, proposal)
         require(
-            queries.submitted_by(proposal.author_id, cycle.id) < pack.proposals_per_resident,
+            queries.submitted_by(proposal.author_id, cycle.id) < ruleset.proposals_per_resident,
             rules.LIMIT_REACHED,
-            most=pack.proposals_per_resident,
+            most=ruleset.proposals_per_resident,
         )
     except Refused:
         notifications.send(author, PASSED_OVER, proposal, now, **facts)
@@ -48,7 +48,7 @@ def admit_proposal(by: Actor, proposal: Proposal, cycle: Cycle, now: datetime) -
     actions.give_number(proposal, cycle, queries.next_number(cycle.id), now)
     transition_proposal(proposal, "admit", by=by, at=now, code=proposal.code, pool_code=pool_code)
     proposal_hooks.proposal_renumbered.emit(proposal, pool_code, now)
-    if (lacking := pack.seconders - proposal.seconds) > 0:
+    if (lacking := ruleset.seconders - proposal.seconds) > 0:
         facts |= {"lacking": lacking, "until": queries.seconding_until(cycle)}
     else:
         transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)

@@ -14,7 +14,7 @@ OPEN_BATCH = N_("项目库里有%(count)d件提案在等：开启下一批")
 
 def list_tasks(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a task for each of the moderator's communities where proposals wait and no batch is coming."""
-    place_ids = [one.place_id for one in actor.holdings if one.role == "moderator"]
+    place_ids = [holding.place_id for holding in actor.holdings if holding.role == "moderator"]
     tasks = []
     for place, place_id, count in queries.count_without_batch(place_ids, now) if place_ids else ():
         year, batch = queries.predict_next_batch(place_id, now)

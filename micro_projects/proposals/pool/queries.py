@@ -54,8 +54,8 @@ def _passed_over(proposal_id: SQLColumnExpression[int]) -> ColumnElement[bool]:
 def find_accepting_batch(own: Cycle, now: datetime) -> Cycle | None:
     """Return a batch of the community that accepts proposals now, preferably `own`; None between batches."""
     query = _select_batches().where(_BATCH.place_id == own.place_id, cycles.asks(now), _rules_in_force())
-    found = db.session.scalars(query).all()
-    return own if own in found else next(iter(found), None)
+    batches = db.session.scalars(query).all()
+    return own if own in batches else next(iter(batches), None)
 
 
 def find_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> tuple[Cycle, Phase] | None:
@@ -70,7 +70,7 @@ def find_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> tuple
 def predict_next_batch(place_id: int, now: datetime) -> tuple[int, int]:
     """Return the year and number that a batch would have if it were opened now."""
     this_year = now.astimezone(ZONE).year
-    latest = next((one for one in cycles.of_place(place_id) if one.state != "dropped"), None)
+    latest = next((cycle for cycle in cycles.of_place(place_id) if cycle.state != "dropped"), None)
     if latest is None:
         return this_year, 1
     if cycles.is_year_over(latest, now):

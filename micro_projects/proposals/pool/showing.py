@@ -12,11 +12,11 @@ from micro_projects.web.formatting import day, last_minute
 
 def describe_next_batch(place_id: int, now: datetime, proposal_id: int = 0) -> str:
     """Say which batch will next take proposals, or this proposal, from a community's pool, and when."""
-    found = queries.find_next_batch(place_id, now, proposal_id)
-    if found is None:
+    next_batch = queries.find_next_batch(place_id, now, proposal_id)
+    if next_batch is None:
         year, batch = queries.predict_next_batch(place_id, now)
         return str(_("预计由%(year)d年第%(batch)d批办理，日期还没有定。", year=year, batch=batch))
-    cycle, window = found
+    cycle, window = next_batch
     assert window.ends_at is not None
     name = {"year": cycle.year, "batch": cycle.batch}
     if cycle.state != "open":

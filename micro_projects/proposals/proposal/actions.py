@@ -81,7 +81,7 @@ def edit(
 ) -> None:
     """Save a draft's text (P1). If it changed, similar proposals must be shown again before submitting."""
     permit(by, "proposal.edit", proposal.place_id, proposal.path)
-    behalf = require_author(by, proposal)
+    on_behalf_of = require_author(by, proposal)
     require(proposal.state == "draft", WRONG_STATE)
     row, words = queries.draft(proposal.id), words.clean()
     if queries.text_of(row) != words:
@@ -91,16 +91,16 @@ def edit(
     row.saved_at = now
     proposal.title, proposal.kind, proposal.estimate = words.title, words.kind, words.estimate
     proposal.organisation, proposal.survey_answers = organisation, survey_answers
-    journal.write_audit_entry(by, "proposal.edit", proposal.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "proposal.edit", proposal.ref, now, on_behalf_of=on_behalf_of)
 
 
 def show_similar(by: Actor, proposal: Proposal, now: datetime) -> None:
     """Record that the author was shown similar proposals, which submitting requires (P2)."""
     permit(by, "proposal.show_similar", proposal.place_id, proposal.path)
-    behalf = require_author(by, proposal)
+    on_behalf_of = require_author(by, proposal)
     require(proposal.state == "draft", WRONG_STATE)
     proposal.similar_shown_at = now
-    journal.write_audit_entry(by, "proposal.show_similar", proposal.ref, now, on_behalf_of=behalf)
+    journal.write_audit_entry(by, "proposal.show_similar", proposal.ref, now, on_behalf_of=on_behalf_of)
 
 
 def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = False) -> None:
@@ -110,7 +110,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
     proposals, or else the project pool.
     """
     permit(by, "proposal.submit", proposal.place_id, proposal.path)
-    behalf = require_author(by, proposal)
+    on_behalf_of = require_author(by, proposal)
     cycle = queries.cycle_of(proposal)
     MACHINE.target(proposal.state, "submit")
     batch = pool_queries.find_accepting_batch(cycle, now) if may_wait else cycle
@@ -119,11 +119,11 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
     cycle = batch or cycles.binding(cycle.place_id) or cycle
     require(queries.entry_of(proposal.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
     row = queries.draft(proposal.id)
-    words = queries.text_of(row)
-    require(rules.is_submittable(words, KINDS), rules.FIELDS_MISSING)
-    require(words.kind or not proposal.organisation, rules.KIND_NEEDED)
-    require_within_cap(cycle, words)
-    missing = rules.survey_missing(proposal.organisation, words.kind, proposal.survey_answers)
+    text = queries.text_of(row)
+    require(rules.is_submittable(text, KINDS), rules.FIELDS_MISSING)
+    require(text.kind or not proposal.organisation, rules.KIND_NEEDED)
+    require_within_cap(cycle, text)
+    missing = rules.survey_missing(proposal.organisation, text.kind, proposal.survey_answers)
     require(not missing, rules.SURVEY_NEEDED, least=rules.SURVEY_ANSWERS)
     require(proposal.similar_shown_at is not None, rules.SIMILAR_NOT_SHOWN)
     draft_code = proposal.code
@@ -132,7 +132,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
         _number(proposal, cycle, now)
     else:
         _number_in_pool(proposal, cycle)
-    add_version(proposal, words, proposal.author_id, now)
+    add_version(proposal, text, proposal.author_id, now)
     db.session.delete(row)
     publish_photos(proposal)
     transition_proposal(
@@ -140,7 +140,7 @@ def submit(by: Actor, proposal: Proposal, now: datetime, *, may_wait: bool = Fal
         "submit" if batch else "pool",
         by=by,
         at=now,
-        on_behalf_of=behalf,
+        on_behalf_of=on_behalf_of,
         code=proposal.code,
         draft=draft_code,
     )
@@ -165,9 +165,9 @@ def second(by: Actor, proposal: Proposal, now: datetime, *, entry: RollEntry | N
     db.session.add(Second(proposal_id=proposal.id, entry_id=entry.id, at=now))
     proposal.seconds += 1
     db.session.flush()
-    behalf = _other(by, entry.person_id)
+    on_behalf_of = _other(by, entry.person_id)
     journal.write_audit_entry(
-        by, "proposal.support", proposal.ref, now, on_behalf_of=behalf, seconds=proposal.seconds
+        by, "proposal.support", proposal.ref, now, on_behalf_of=on_behalf_of, seconds=proposal.seconds
     )
     if proposal.state == "submitted" and proposal.seconds >= cycle.pack.seconders:
         transition_proposal(proposal, "second", by=by, at=now, seconds=proposal.seconds)
@@ -197,8 +197,8 @@ def fail_seconding(by: Actor, proposal: Proposal, now: datetime) -> None:
 def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
     """Withdraw a proposal before it is on the ballot. Logged publicly once it belongs to a batch."""
     permit(by, "proposal.withdraw", proposal.place_id, proposal.path)
-    behalf = require_author(by, proposal)
-    transition_proposal(proposal, "withdraw", by=by, at=now, on_behalf_of=behalf)
+    on_behalf_of = require_author(by, proposal)
+    transition_proposal(proposal, "withdraw", by=by, at=now, on_behalf_of=on_behalf_of)
     if proposal.number is not None:
         disclose_about(
             proposal,
@@ -212,13 +212,13 @@ def withdraw(by: Actor, proposal: Proposal, now: datetime) -> None:
 def lapse(by: Actor, proposal: Proposal, now: datetime) -> None:
     """Lapse an expired draft, or a proposal that had not reached the ballot when its cycle ended (C3)."""
     permit(by, "proposal.lapse", proposal.place_id, proposal.path)
-    told = {"draft": notifications.UNSENT, "pooled": notifications.POOL_LAPSED}.get(
+    template = {"draft": notifications.UNSENT, "pooled": notifications.POOL_LAPSED}.get(
         proposal.state, notifications.LAPSED
     )
     if queries.may_yet_be_carried(proposal, now):
-        told = notifications.LAPSED_DEFERRED
+        template = notifications.LAPSED_DEFERRED
     transition_proposal(proposal, "lapse", by=by, at=now)
-    notifications.send([proposal.author_id], told, proposal, now)
+    notifications.send([proposal.author_id], template, proposal, now)
 
 
 _NOT_CARRIED = (
@@ -233,28 +233,28 @@ def carry(
 ) -> Proposal:
     """Copy a deferred proposal into the next cycle with its text, seconds, position and `photos`; return the copy."""
     permit(by, "proposal.carry", old.place_id, old.path)
-    behalf = require_author(by, old)
+    on_behalf_of = require_author(by, old)
     require(queries.was_deferred(old), rules.NOT_DEFERRED)
     require(cycle.place_id == old.place_id and cycle.id != old.cycle_id, rules.CYCLE_CLOSED)
     require(queries.carried_to(old.id) is None, rules.ALREADY_CARRIED)
     require_no_vote(old)
     _require_window(cycle, now)
     require(queries.entry_of(old.author_id, cycle.place_id) is not None, rules.NOT_LISTED)
-    words = queries.text_of(queries.version(old.id, old.version))
-    cap = cycle.pack.cap(words.kind)
-    require(words.estimate <= cap, rules.CARRIED_OVER_CAP, estimate=words.estimate, cap=cap)
-    proposal = new_row(by, cycle, old.author_id, words, now)
+    text = queries.text_of(queries.version(old.id, old.version))
+    cap = cycle.pack.cap(text.kind)
+    require(text.estimate <= cap, rules.CARRIED_OVER_CAP, estimate=text.estimate, cap=cap)
+    proposal = new_row(by, cycle, old.author_id, text, now)
     proposal.carried_from_id, proposal.similar_shown_at = old.id, now
     copy_columns(old, proposal, exclude=_NOT_CARRIED)
     _number(proposal, cycle, now)
-    add_version(proposal, words, old.author_id, now)
+    add_version(proposal, text, old.author_id, now)
     transition_proposal(
-        proposal, "submit", by=by, at=now, on_behalf_of=behalf, code=proposal.code, carried=old.code
+        proposal, "submit", by=by, at=now, on_behalf_of=on_behalf_of, code=proposal.code, carried=old.code
     )
     carry_point(by, old, proposal, now)
     hand_over_followers(old.ref, proposal.ref, now)
-    for photo, shows in photos:
-        add_photo(by, proposal, photo, shows, now)
+    for photo, caption in photos:
+        add_photo(by, proposal, photo, caption, now)
     entries = seconding_queries.seconding_entries(old.id, cycle.place_id)
     db.session.add_all(Second(proposal_id=proposal.id, entry_id=entry, at=now) for entry in entries)
     proposal.seconds = len(entries)
@@ -354,19 +354,19 @@ def new_row(by: Actor, cycle: Cycle, author: int, words: Text, now: datetime) ->
 def _number(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
     """Give the proposal the cycle's next number. Raises `Refused` if the author has reached their limit."""
     number = queries.next_number(cycle.id)
-    most = cycle.pack.proposals_per_resident
-    there = queries.submitted_by(proposal.author_id, cycle.id)
-    require(there < most, rules.LIMIT_REACHED, most=most)
+    limit = cycle.pack.proposals_per_resident
+    submitted_count = queries.submitted_by(proposal.author_id, cycle.id)
+    require(submitted_count < limit, rules.LIMIT_REACHED, most=limit)
     give_number(proposal, cycle, number, now)
 
 
 def _number_in_pool(proposal: Proposal, cycle: Cycle) -> None:
     """Give the proposal the pool's next number. Raises `Refused` if the author has too many waiting."""
-    most = cycle.pack.proposals_per_resident
+    limit = cycle.pack.proposals_per_resident
     require(
-        pool_queries.count_pooled(cycle.place_id, proposal.author_id) < most,
+        pool_queries.count_pooled(cycle.place_id, proposal.author_id) < limit,
         pool_rules.LIMIT_REACHED,
-        most=most,
+        most=limit,
     )
     proposal.pool_number = pool_queries.get_next_number(cycle.place_id)
     proposal.subject.code = pool_rules.make_code(cycle.url_args["place"], proposal.pool_number)
@@ -425,6 +425,6 @@ def _tell_submitted(proposal: Proposal, cycle: Cycle, now: datetime) -> None:
     )
 
 
-def _other(by: Actor, person: int) -> int | None:
-    """Return `person` as the audit trail's on-behalf-of id, or None if that is the actor."""
-    return None if by.person_id == person else person
+def _other(by: Actor, person_id: int) -> int | None:
+    """Return `person_id` as the audit trail's on-behalf-of id, or None if that is the actor."""
+    return None if by.person_id == person_id else person_id

@@ -16,9 +16,9 @@ def select_authors(proposal_id: Any) -> Select[int]:
     """Build a subquery for the authors of a proposal and of all proposals merged into it."""
     part = get_alias(Proposal, "part")
     parts = select(part.id, part.author_id)
-    found = parts.where(part.id == proposal_id).cte(recursive=True)
-    found = found.union(parts.where(part.merged_into_id == found.c.id))
-    return select(found.c.author_id)
+    merged = parts.where(part.id == proposal_id).cte(recursive=True)
+    merged = merged.union(parts.where(part.merged_into_id == merged.c.id))
+    return select(merged.c.author_id)
 
 
 @built_once
@@ -30,11 +30,11 @@ def select_housemates(proposal_id: int) -> Select[int]:
 def select_written(person_id: int | None) -> Select[int]:
     """Build a subquery for the proposals written, wholly or in a merged part, by the person or their household."""
     part, reader = get_alias(Proposal, "part"), get_alias(Person, "reader")
-    they = select(reader.id).where(reader.id == person_id)
+    person = select(reader.id).where(reader.id == person_id)
     parts = select(part.id, part.merged_into_id)
-    own = parts.where(part.author_id.in_(select_households(they).union(they))).cte(recursive=True)
-    own = own.union(parts.where(part.id == own.c.merged_into_id))
-    return select(own.c.id)
+    authored = parts.where(part.author_id.in_(select_households(person).union(person))).cte(recursive=True)
+    authored = authored.union(parts.where(part.id == authored.c.merged_into_id))
+    return select(authored.c.id)
 
 
 def has_written(person_id: int, proposal_id: Any) -> ColumnElement[bool]:

@@ -26,14 +26,16 @@ def objected() -> ScalarSelect[Any]:
     """Build a subquery for the objections to the deliberation notice (D2) that blocked a `Proposal` when it was
     deferred, as space-separated ``id:code`` pairs, or NULL.
     """
-    each = cast(Objection.id, Text).concat(inline_literal(":")).concat(Objection.code)
-    held = holds.select_at(Proposal.id, inline_literal("D2"), newest(JournalEntry.at))
-    return held.with_only_columns(func.aggregate_strings(each, " ")).correlate(Proposal).scalar_subquery()
+    pair = cast(Objection.id, Text).concat(inline_literal(":")).concat(Objection.code)
+    holds_query = holds.select_at(Proposal.id, inline_literal("D2"), newest(JournalEntry.at))
+    return (
+        holds_query.with_only_columns(func.aggregate_strings(pair, " ")).correlate(Proposal).scalar_subquery()
+    )
 
 
 def codes(objections: str) -> list[str]:
     """Parse space-separated ``id:code`` pairs of objections and return the codes, oldest first."""
-    pairs = (one.partition(":") for one in objections.split())
+    pairs = (item.partition(":") for item in objections.split())
     return [code for _id, _colon, code in sorted(pairs, key=lambda pair: int(pair[0]))]
 
 

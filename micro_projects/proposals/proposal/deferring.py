@@ -45,58 +45,58 @@ def why(read: ProposalPage) -> Sentence | None:
     if read.proposal.state != "deferred":
         return None
     facts: Any = canonical.load((read.deferral or "{}").encode())
-    instead = NO_LIST if facts.get("no_list") else {}
+    replacements = NO_LIST if facts.get("no_list") else {}
     if facts.get("excluded"):
-        return build_message(instead.get(EXCLUDED, EXCLUDED))
+        return build_message(replacements.get(EXCLUDED, EXCLUDED))
     if facts.get("no_money"):
         return build_message(NO_MONEY)
     if facts.get("budget_spent"):
         return build_message(BUDGET_SPENT)
     if facts.get("counted"):
         return build_message(COUNTED)
-    before = facts.get("from")
-    if before == "selected":
+    previous_state = facts.get("from")
+    if previous_state == "selected":
         return build_message(RESULT_UPHELD)
-    reason = _left_off(read) if before == "advanced" else build_message(BY_COUNCIL)
-    return replace(reason, msgid=instead.get(reason.msgid, reason.msgid))
+    reason = _left_off(read) if previous_state == "advanced" else build_message(BY_COUNCIL)
+    return replace(reason, msgid=replacements.get(reason.msgid, reason.msgid))
 
 
-def _left_off(read: ProposalPage) -> Sentence:
+def _left_off(details: ProposalPage) -> Sentence:
     """Return the reason an advanced proposal was left off the ballot when it was frozen."""
-    if read.objected:
-        return build_message(OBJECTED, codes={"names": deferral_queries.codes(read.objected)})
-    return build_message(INCOMPLETE if read.d2_let_go else ON_NOTICE)
+    if details.objected:
+        return build_message(OBJECTED, codes={"names": deferral_queries.codes(details.objected)})
+    return build_message(INCOMPLETE if details.d2_let_go else ON_NOTICE)
 
 
 def defer_left(cycle_id: int, now: datetime) -> None:
     """Defer the cycle's proposals that missed the vote, once its result is final, and notify their authors."""
-    left = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
+    remaining = queries.of_cycle(cycle_id, ("deliberating", "advanced"))
     decided = {
         simplified
-        for simplified in {one.simplified for one in left}
+        for simplified in {candidate.simplified for candidate in remaining}
         if due_queries.is_counted(cycle_id, simplified) and due_queries.has_result(cycle_id, simplified)
     }
-    left = [one for one in left if one.simplified in decided]
-    if left and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
+    remaining = [candidate for candidate in remaining if candidate.simplified in decided]
+    if remaining and not notices.in_doubt(cycle_id, "D3", now) and not _runs_longer(cycle_id, now):
         with batch_notifications():
-            take_each(left, "defer", by=CLOCK_ACTOR, at=now, counted=True)
-            for proposal in left:
+            take_each(remaining, "defer", by=CLOCK_ACTOR, at=now, counted=True)
+            for proposal in remaining:
                 notifications.send([proposal.author_id], notifications.MISSED_VOTE, proposal, now)
 
 
 def _runs_longer(cycle_id: int, now: datetime) -> bool:
     """Return whether one of the cycle's ended result notices (D3) is about to be extended by the scheduler."""
-    results = (one for one in notices.of_cycle(cycle_id) if one.kind == "D3")
-    return any(gains_days(one, now) or runs_again(one, now) for one in results)
+    results = (notice for notice in notices.of_cycle(cycle_id) if notice.kind == "D3")
+    return any(gains_days(notice, now) or runs_again(notice, now) for notice in results)
 
 
 def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
     """Tell the authors of the previous cycle's deferred proposals that they can carry them into this cycle."""
-    before = cycles.before(cycle.place_id, cycle.slug)
-    if before:  # not done yet if an upheld objection was the last hold on its result
-        defer_left(before.id, now)
-    told = []
-    for proposal in queries.of_cycle(before.id, ("deferred", "lapsed")) if before else ():
+    previous_cycle = cycles.before(cycle.place_id, cycle.slug)
+    if previous_cycle:  # not done yet if an upheld objection was the last hold on its result
+        defer_left(previous_cycle.id, now)
+    notified = []
+    for proposal in queries.of_cycle(previous_cycle.id, ("deferred", "lapsed")) if previous_cycle else ():
         waits = proposal.number is not None and queries.waits_to_be_carried(proposal)
         if waits and queries.entry_of(proposal.author_id, cycle.place_id) is not None:
             notifications.send(
@@ -108,7 +108,7 @@ def remind(cycle: Cycle, until: datetime, now: datetime) -> None:
                 batch=cycle.batch,
                 until=until,
             )
-            told.append(proposal)
+            notified.append(proposal)
     notifications.pass_on(
-        told, notifications.TELL_TO_CARRY, now, year=cycle.year, batch=cycle.batch, until=until
+        notified, notifications.TELL_TO_CARRY, now, year=cycle.year, batch=cycle.batch, until=until
     )

@@ -69,23 +69,28 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
     permit(by, "proposal.disclose", cycle.place_id, cycle.path)
     require(queries.first_notice(cycle.id, "D1") is None, WRONG_STATE)
     require(not queries.of_cycle(cycle.id, ("submitted", "seconded")), WRONG_STATE)
-    every = queries.received(cycle.id)
-    passed = [p for p in every if p.state == "screened_in"]
-    versions = queries.versions([p.id for p in every])
-    screenings = page_queries.screenings([p.id for p in every])
+    received = queries.received(cycle.id)
+    passed = [proposal for proposal in received if proposal.state == "screened_in"]
+    versions = queries.versions([proposal.id for proposal in received])
+    screenings = page_queries.screenings([proposal.id for proposal in received])
     withheld = withheld_words(cycle.place_id)
-    facts = {p: _facts(p, versions[p.id], screenings.get(p.id), withheld) for p in every}
+    facts = {
+        proposal: _facts(proposal, versions[proposal.id], screenings.get(proposal.id), withheld)
+        for proposal in received
+    }
     # The first notice is also the time to appeal, so a rejected large proposal keeps the standard period.
-    all_small = {p.simplified for p in every if p.state in ("screened_in", "screened_out")} == {True}
-    separate = [] if all_small else [p for p in passed if p.simplified]
+    all_small = {
+        proposal.simplified for proposal in received if proposal.state in ("screened_in", "screened_out")
+    } == {True}
+    separate = [] if all_small else [proposal for proposal in passed if proposal.simplified]
     notice = post_notice(
         by,
         "D1",
         cycle.subject,
-        [p.ref for p in passed if p not in separate],
-        build_message(D1_TEXT, year=cycle.year, submitted=len(every), passed=len(passed)),
+        [proposal.ref for proposal in passed if proposal not in separate],
+        build_message(D1_TEXT, year=cycle.year, submitted=len(received), passed=len(passed)),
         now,
-        facts={"proposals": [facts[p] for p in every if p not in separate]},
+        facts={"proposals": [facts[proposal] for proposal in received if proposal not in separate]},
         simplified=all_small,
     )
     if separate:
@@ -93,10 +98,10 @@ def post_d1(by: Actor, cycle: Cycle, now: datetime) -> Notice:
             by,
             "D1",
             cycle.subject,
-            [p.ref for p in separate],
+            [proposal.ref for proposal in separate],
             build_message(D1_SIMPLIFIED, passed=len(separate)),
             now,
-            facts={"proposals": [facts[p] for p in separate]},
+            facts={"proposals": [facts[proposal] for proposal in separate]},
             simplified=True,
         )
     return notice
@@ -109,15 +114,15 @@ def _facts(
     withheld: Mapping[int, set[str]],
 ) -> dict[str, Any]:
     """Return one proposal's facts for a notice: text, seconds and screening outcome, with redactions applied."""
-    gone, reason = withheld.get(proposal.author_id, ()), screening.reason if screening else None
+    redacted, reason = withheld.get(proposal.author_id, ()), screening.reason if screening else None
     return {
         "proposal": proposal.code,
         "outcome": proposal.state,
         "ground": screening.ground if screening else None,
-        "reason": WITHHELD if reason in gone else reason and mark_user_text(reason),
+        "reason": WITHHELD if reason in redacted else reason and mark_user_text(reason),
         "seconds": proposal.seconds,
         "version": version.number,
-        "text": text_facts(version, gone),
+        "text": text_facts(version, redacted),
         "text_hash": version.text_hash.hex(),
     }
 
@@ -125,9 +130,9 @@ def _facts(
 def text_facts(version: ProposalVersion, withheld: Collection[str] = ()) -> dict[str, Any]:
     """Return a version's text as notice facts, with the author's free text redactable field by field."""
     facts = queries.text_of(version).facts()
-    own = {name: str(facts[name]) for name in OWN_WORDS if name in facts}
+    author_texts = {name: str(facts[name]) for name in OWN_WORDS if name in facts}
     return facts | {
-        name: WITHHELD if words in withheld else mark_user_text(words) for name, words in own.items()
+        name: WITHHELD if text in withheld else mark_user_text(text) for name, text in author_texts.items()
     }
 
 
@@ -143,36 +148,40 @@ def _supplements(
     kind: str,
     proposals: Sequence[Proposal],
     now: datetime,
-    why: str,
+    reason_code: str,
     correction: str | None = None,
 ) -> list[Notice]:
     """Post supplementary notices, one for each group of proposals that shared a notice; return them."""
-    newest = notices.newest_of_each([one.id for one in proposals], kind)
-    together: dict[Notice | None, list[Proposal]] = {}
-    for one in proposals:
-        together.setdefault(newest.get(one.id), []).append(one)
+    newest = notices.newest_of_each([proposal.id for proposal in proposals], kind)
+    by_notice: dict[Notice | None, list[Proposal]] = {}
+    for proposal in proposals:
+        by_notice.setdefault(newest.get(proposal.id), []).append(proposal)
     posted = []
-    for before, some in together.items():
-        cycle, ids = queries.cycle_of(some[0]), [one.id for one in some]
+    for previous_notice, group in by_notice.items():
+        cycle, ids = queries.cycle_of(group[0]), [proposal.id for proposal in group]
         versions, screenings = queries.versions(ids), page_queries.screenings(ids)
         extra = proposal_hooks.get_deliberation_facts(ids) if _answered(kind) else {}
         withheld = withheld_words(cycle.place_id)
-        told = [_facts(p, versions[p.id], screenings.get(p.id), withheld) | extra.get(p.id, {}) for p in some]
+        proposal_facts = [
+            _facts(member, versions[member.id], screenings.get(member.id), withheld)
+            | extra.get(member.id, {})
+            for member in group
+        ]
         notice = post_notice(
             by,
             kind,
             cycle.subject,
-            [one.ref for one in some],
-            _why(why, some),
+            [proposal.ref for proposal in group],
+            _why(reason_code, group),
             now,
             facts={
-                "supplement": why,
+                "supplement": reason_code,
                 "correction": correction and mark_user_text(correction),
-                "proposals": told,
+                "proposals": proposal_facts,
             },
-            supersedes=before or queries.first_notice(cycle.id, kind),
-            reason_code=why,
-            simplified=all(one.simplified for one in some),
+            supersedes=previous_notice or queries.first_notice(cycle.id, kind),
+            reason_code=reason_code,
+            simplified=all(proposal.simplified for proposal in group),
         )
         posted.append(notice)
     return posted
@@ -185,21 +194,21 @@ def _answered(kind: str) -> bool:
     return kind == "D2" and proposal_hooks.get_deliberation_facts.is_implemented()
 
 
-def _why(why: str, proposals: Sequence[Proposal]) -> Sentence:
+def _why(reason_code: str, proposals: Sequence[Proposal]) -> Sentence:
     """Build the headline of a supplementary notice from its reason code and proposals."""
     if proposals[1:]:
-        return build_message(SUPPLEMENT_OF_SEVERAL[why], count=len(proposals))
-    (one,) = proposals
-    version = {"version": one.version} if why == "substance" else {}
-    return build_message(SUPPLEMENT[why], code=one.code, title=one.title, **version)
+        return build_message(SUPPLEMENT_OF_SEVERAL[reason_code], count=len(proposals))
+    (proposal,) = proposals
+    version = {"version": proposal.version} if reason_code == "substance" else {}
+    return build_message(SUPPLEMENT[reason_code], code=proposal.code, title=proposal.title, **version)
 
 
 def note_texts(notice: Notice, subjects: Sequence[Subject], now: datetime) -> None:
     """Record which text version of each proposal a posted D1, D2 or D3 notice showed (invariant 3)."""
     if notice.kind not in ("D1", "D2", "D3"):
         return
-    if ids := [s.id for s in subjects if s.kind == "proposal"]:
-        rows = [(notice.id, notice.kind, *shown) for shown in db.session.execute(*_in_force(ids))]
+    if ids := [subject.id for subject in subjects if subject.kind == "proposal"]:
+        rows = [(notice.id, notice.kind, *version) for version in db.session.execute(*_in_force(ids))]
         bulk.insert_rows(DisclosedText, "notice_id kind proposal_id version text_hash", rows)
 
 
@@ -255,31 +264,33 @@ def objection_upheld_each(ids: Sequence[int], notice: Notice, outcome: str, by: 
     version, returns proposals to deliberation or defers them.
     """
     proposals = queries.by_ids(ids)
-    about = [(one.ref, None) for one in proposals]
-    journal.write_each(by, "proposal.objection_upheld", about, now, notice=notice.code, outcome=outcome)
+    subjects = [(proposal.ref, None) for proposal in proposals]
+    journal.write_each(by, "proposal.objection_upheld", subjects, now, notice=notice.code, outcome=outcome)
     if notice.kind == "E8":
-        for one in proposals:
-            urgent_actions.stop(one, notice.code, by, now)
+        for proposal in proposals:
+            urgent_actions.stop(proposal, notice.code, by, now)
     elif outcome == "fact":  # the decision's text is the correction
         _supplements(by, notice.kind, proposals, now, "fact", objections.upheld_answer(notice.id, ids[0]))
     elif notice.kind == "D1" and outcome == "procedure":
         _supplements(by, "D1", _in(proposals, "screened_in", "deliberating"), now, "procedure")
     elif notice.kind in ("D1", "D2"):
         _owe(proposals if outcome == "substance" else [], notice, by, now)
-        anew = _voted_anew(ids, notice) if outcome == "procedure" else ()
-        decided = [one for one in _in(proposals, "advanced", "deferred") if one.id not in anew]
+        revoted_ids = _voted_anew(ids, notice) if outcome == "procedure" else ()
+        decided = [
+            proposal for proposal in _in(proposals, "advanced", "deferred") if proposal.id not in revoted_ids
+        ]
         _return(decided, notice, outcome, by, now)
     elif outcome == "substance":
         take_each(selected := _in(proposals, "selected"), "defer", by=by, at=now, notice=notice.code)
         _tell_authors(selected, notifications.DEFERRED, now)
     else:
-        for one in proposals:
-            proposal_hooks.result_objection_upheld.emit(one.id, notice, by, now)
+        for proposal in proposals:
+            proposal_hooks.result_objection_upheld.emit(proposal.id, notice, by, now)
 
 
 def _in(proposals: Sequence[Proposal], *states: str) -> list[Proposal]:
     """Return the proposals that are in one of `states`."""
-    return [one for one in proposals if one.state in states]
+    return [proposal for proposal in proposals if proposal.state in states]
 
 
 def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
@@ -294,11 +305,11 @@ def _voted_anew(ids: Sequence[int], notice: Notice) -> set[int | None]:
 
 def _return(proposals: Sequence[Proposal], notice: Notice, outcome: str, by: Actor, now: datetime) -> None:
     """Return proposals to deliberation after an upheld objection, except those that stay deferred."""
-    ids = [one.id for one in proposals]
+    ids = [proposal.id for proposal in proposals]
     shut_gates(notices.newest_of_each(ids, "D2").values(), ids)
     if staying := _staying(proposals):
         proposal_hooks.decisions_voided.emit(staying, by, now)
-        proposals = [one for one in proposals if one not in staying]
+        proposals = [proposal for proposal in proposals if proposal not in staying]
     take_each(proposals, "return", by=by, at=now, notice=notice.code, outcome=outcome)
 
 
@@ -307,9 +318,11 @@ def _staying(proposals: Sequence[Proposal]) -> list[Proposal]:
     deferred = _in(proposals, "deferred")
     counted = {
         simplified: due_queries.is_counted(queries.cycle_of(deferred[0]).id, simplified)
-        for simplified in {one.simplified for one in deferred}
+        for simplified in {proposal.simplified for proposal in deferred}
     }
-    return [one for one in deferred if counted[one.simplified] or queries.carried_to(one.id)]
+    return [
+        proposal for proposal in deferred if counted[proposal.simplified] or queries.carried_to(proposal.id)
+    ]
 
 
 def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime) -> None:
@@ -318,18 +331,20 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
     One already on the ballot cannot comply and is disqualified.
     """
     at, owing = bulk.encode_instant(now), _in(proposals, *rules.MAY_OWE, *rules.MAY_BE_APPROVED)
-    rows = [(one.id, notice.id, notice.kind, one.version, at) for one in owing]
+    rows = [(proposal.id, notice.id, notice.kind, proposal.version, at) for proposal in owing]
     bulk.insert_rows(Rerun, "proposal_id notice_id kind version at", rows)
-    asked = _in(owing, *rules.MAY_OWE)
-    for one in _in(asked, "deferred"):
-        if later := queries.carried_to(one.id):
-            notifications.send([one.author_id], notifications.UPHELD_CARRIED, one, now, code=later.code)
-            asked.remove(one)
-    staying = _staying(asked)
+    to_amend = _in(owing, *rules.MAY_OWE)
+    for proposal in _in(to_amend, "deferred"):
+        if carried := queries.carried_to(proposal.id):
+            notifications.send(
+                [proposal.author_id], notifications.UPHELD_CARRIED, proposal, now, code=carried.code
+            )
+            to_amend.remove(proposal)
+    staying = _staying(to_amend)
     _tell_authors(staying, notifications.AMEND_DEFERRED, now)
-    follows = notifications.AMEND if notice.kind == "D1" else notifications.AMEND_FOR_VOTE
-    _tell_authors([one for one in asked if one not in staying], follows, now)
-    notifications.pass_on(asked, notifications.TELL_TO_AMEND, now)
+    template = notifications.AMEND if notice.kind == "D1" else notifications.AMEND_FOR_VOTE
+    _tell_authors([proposal for proposal in to_amend if proposal not in staying], template, now)
+    notifications.pass_on(to_amend, notifications.TELL_TO_AMEND, now)
     if on_ballot := _in(owing, "on_ballot"):
         proposal_hooks.proposals_disqualified.emit(on_ballot, by, now)
 
@@ -337,8 +352,8 @@ def _owe(proposals: Sequence[Proposal], notice: Notice, by: Actor, now: datetime
 def _tell_authors(proposals: Sequence[Proposal], msgid: str, now: datetime) -> None:
     """Send each proposal's author the notification `msgid`, in one batch."""
     with inbox.batch_notifications():
-        for one in proposals:
-            notifications.send([one.author_id], msgid, one, now)
+        for proposal in proposals:
+            notifications.send([proposal.author_id], msgid, proposal, now)
 
 
 def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
@@ -346,7 +361,7 @@ def settle_rerun(by: Actor, proposal: Proposal, now: datetime) -> None:
 
     Posts a supplementary notice if one was against the notice of proposals (D1).
     """
-    owed = [r for r in queries.pending_reruns(proposal.id) if r.version < proposal.version]
+    owed = [rerun for rerun in queries.pending_reruns(proposal.id) if rerun.version < proposal.version]
     if not owed:
         return
     for row in owed:

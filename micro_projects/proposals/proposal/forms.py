@@ -82,7 +82,7 @@ class WordsForm(_Written):
     kind = RadioField(
         _l("类别"),
         [Optional()],
-        choices=[SelectChoice(k, _l(v)) for k, v in KINDS.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in KINDS.items()],
         description=_l("请人来做的是服务，买东西的是货物，要施工的是工程。拿不准就选最像的。"),
     )
     estimate = EstimateField(
@@ -108,8 +108,8 @@ class WordsForm(_Written):
 
     def words(self) -> Text:
         """Return the form's values as a proposal `Text`."""
-        written = {name: self[name].data or "" for name in (*self.TEXTS, "kind")}
-        return Text(**written, estimate=self.estimate.data or ZERO)
+        values = {name: self[name].data or "" for name in (*self.TEXTS, "kind")}
+        return Text(**values, estimate=self.estimate.data or ZERO)
 
 
 class DraftForm(WordsForm):
@@ -159,7 +159,7 @@ class OpenFieldsForm(Form):
     kind = RadioField(
         _l("类别"),
         [Optional()],
-        choices=[SelectChoice(k, _l(v)) for k, v in KINDS.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in KINDS.items()],
         description=_l("提案人留给工作人员填写。"),
     )
     estimate = EstimateField(_l("估算"), [Optional()], description=_l("提案人留给工作人员填写。"))
@@ -177,7 +177,7 @@ class PrepareForm(OpenFieldsForm):
         [Optional()],
         choices=[
             SelectChoice("", _l("没有发现不合条款的地方")),
-            *(SelectChoice(k, _l(v)) for k, v in NEGATIVE_LIST.items()),
+            *(SelectChoice(code, _l(label)) for code, label in NEGATIVE_LIST.items()),
         ],
     )
     note = TextAreaField(_l("核对情况"), [required(), at_most(rules.LONGEST_TEXT)])
@@ -196,7 +196,7 @@ class ScreenForm(OpenFieldsForm):
         [Optional()],
         choices=[
             SelectChoice("", _l("（通过的不用选）")),
-            *(SelectChoice(k, _l(v)) for k, v in NEGATIVE_LIST.items()),
+            *(SelectChoice(code, _l(label)) for code, label in NEGATIVE_LIST.items()),
         ],
     )
     reason = TextAreaField(
@@ -236,7 +236,7 @@ class DecisionForm(Form):
         [Optional()],
         choices=[
             SelectChoice("", _l("（审定的不用选）")),
-            *(SelectChoice(k, _l(v)) for k, v in LEGAL_GROUNDS.items()),
+            *(SelectChoice(code, _l(label)) for code, label in LEGAL_GROUNDS.items()),
         ],
     )
     reason = TextAreaField(

@@ -28,8 +28,11 @@ def end_of(proposal_id: int, until: datetime) -> datetime:
 
 def ends_of(first_given: Mapping[int, datetime]) -> dict[int, datetime]:
     """Return the given deadlines by proposal id, each extended if an outage added days."""
-    longer = made_up(list(first_given))
-    return {one: max(until, longer.get(one, until)) for one, until in first_given.items()}
+    extensions = made_up(list(first_given))
+    return {
+        proposal_id: max(until, extensions.get(proposal_id, until))
+        for proposal_id, until in first_given.items()
+    }
 
 
 def newest() -> ScalarSelect[str]:

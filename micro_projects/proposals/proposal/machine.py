@@ -60,8 +60,8 @@ MACHINE = Machine(
         # A new version demanded by an upheld objection was not written in time.
         step("screened_in", "expire", "lapsed", CLOCK, "D1"),
         step("deliberating", "expire", "lapsed", CLOCK, "D2"),
-        *(step(s, "withdraw", "withdrawn", "resident worker", "P14") for s in _BEFORE_BALLOT),
-        *(step(s, "lapse", "lapsed", CLOCK, "C3") for s in _BEFORE_BALLOT),
+        *(step(source, "withdraw", "withdrawn", "resident worker", "P14") for source in _BEFORE_BALLOT),
+        *(step(source, "lapse", "lapsed", CLOCK, "C3") for source in _BEFORE_BALLOT),
     ),
     finals=(
         "not_seconded screened_out not_advanced referred merged not_funded approved refused_finally "

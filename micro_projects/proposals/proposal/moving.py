@@ -100,17 +100,17 @@ def who_decides(proposal: Proposal, now: datetime) -> dict[str, Any]:
 
 def take_all(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetime, **facts: Any) -> None:
     """Apply transition `act` to proposals that share one state, then log each and emit the transition events."""
-    before = proposals[0].state if proposals else ""
+    previous_state = proposals[0].state if proposals else ""
     journal.move_all(proposals, MACHINE, act, by=by, at=at, **facts)
     for proposal in proposals:
         if "counted" in facts:
-            _disclose(proposal, AFTER_COUNT, before, at)
-        elif (before, act) == ("selected", "defer"):
-            _disclose(proposal, AFTER_UPHELD, before, at)
-        elif act in STEPPED and (before, act) not in QUIET:
-            _disclose(proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], before, at)
+            _disclose(proposal, AFTER_COUNT, previous_state, at)
+        elif (previous_state, act) == ("selected", "defer"):
+            _disclose(proposal, AFTER_UPHELD, previous_state, at)
+        elif act in STEPPED and (previous_state, act) not in QUIET:
+            _disclose(proposal, (BY_OFFICE if "by_office" in facts else STEPPED)[act], previous_state, at)
         elif act in MINUTED_ELSEWHERE and proposal_hooks.check_minuted_in_other_cycle(proposal):
-            _disclose(proposal, MINUTED_ELSEWHERE[act], before, at)
+            _disclose(proposal, MINUTED_ELSEWHERE[act], previous_state, at)
         proposal_hooks.proposal_transitioned.emit(proposal, act, at)
     proposal_hooks.proposals_transitioned.emit(proposals, act, by, at)
 
@@ -122,34 +122,34 @@ def take_each(proposals: Sequence[Proposal], act: str, *, by: Actor, at: datetim
     if not proposals:
         return
     by_state: dict[str, list[Proposal]] = {}
-    for one in proposals:
-        by_state.setdefault(one.state, []).append(one)
-    with many(), batch_notifications(), followers_of([one.id for one in proposals]):
-        for alike in by_state.values():
-            take_all(alike, act, by=by, at=at, **facts)
+    for proposal in proposals:
+        by_state.setdefault(proposal.state, []).append(proposal)
+    with many(), batch_notifications(), followers_of([proposal.id for proposal in proposals]):
+        for group in by_state.values():
+            take_all(group, act, by=by, at=at, **facts)
 
 
 def disclose_not_voted_again(proposals: Sequence[Proposal], at: datetime, *, excluded: bool = False) -> None:
     """Log publicly that proposals get no new vote after a void round, because their text cannot be approved or they
     are `excluded`.
     """
-    with many(), batch_notifications(), followers_of([one.id for one in proposals]):
+    with many(), batch_notifications(), followers_of([proposal.id for proposal in proposals]):
         for proposal in proposals:
             _disclose(proposal, PLACE_TAKEN if excluded else NOT_VOTED_AGAIN, "on_ballot", at)
 
 
-def _disclose(proposal: Proposal, words: str, before: str, at: datetime) -> None:
-    """Write a ``proposal.moved`` public log entry for a change from state `before`."""
+def _disclose(proposal: Proposal, template: str, previous_state: str, at: datetime) -> None:
+    """Write a ``proposal.moved`` public log entry for a change from state `previous_state`."""
     disclose_about(
         proposal,
         "proposal.moved",
-        build_message(words, code=proposal.code, title=proposal.title),
+        build_message(template, code=proposal.code, title=proposal.title),
         at=at,
         facts={
             "became": proposal.state,
             "proposal": proposal.code,
             "version": proposal.version,
-            "was": before,
+            "was": previous_state,
         },
     )
 
@@ -181,5 +181,6 @@ def require_no_vote(*proposals: Proposal) -> None:
     """Raise `Refused` if the council is voting on any of the proposals, so nobody can undo a vote in progress."""
     if proposal_hooks.check_council_vote_running.is_implemented():
         require(
-            not proposal_hooks.check_council_vote_running([one.id for one in proposals]), rules.BEING_VOTED_ON
+            not proposal_hooks.check_council_vote_running([proposal.id for proposal in proposals]),
+            rules.BEING_VOTED_ON,
         )

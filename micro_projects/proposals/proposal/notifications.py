@@ -97,8 +97,8 @@ def send(
     people: Iterable[int | None], msgid: str, proposal: Proposal, now: datetime, **facts: object
 ) -> None:
     """Send `people` the notification `msgid` about a proposal."""
-    told = build_message(msgid, title=proposal.title, **facts)
-    inbox.send_notification(people, told, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
+    message = build_message(msgid, title=proposal.title, **facts)
+    inbox.send_notification(people, message, f"/proposals/{proposal.code}", now, at_once=msgid in _AT_ONCE)
 
 
 def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: object) -> None:
@@ -106,15 +106,15 @@ def pass_on(proposals: Sequence[Proposal], msgid: str, now: datetime, **facts: o
 
     All proposals must be of one community.
     """
-    authors = [one.author_id for one in proposals]
+    authors = [proposal.author_id for proposal in proposals]
     if authors and (entries := passing_on.unreached(authors, proposals[0].place_id)):
         place = db.session.get_one(Place, proposals[0].place_id)
-        told = [
+        messages = [
             (
-                build_message(msgid, title=one.title, **facts),
-                f"/c/{place.code}/counter/{entries[one.author_id]}",
+                build_message(msgid, title=proposal.title, **facts),
+                f"/c/{place.code}/counter/{entries[proposal.author_id]}",
             )
-            for one in proposals
-            if one.author_id in entries
+            for proposal in proposals
+            if proposal.author_id in entries
         ]
-        passing_on.ask_workers(place.path, told, now)
+        passing_on.ask_workers(place.path, messages, now)

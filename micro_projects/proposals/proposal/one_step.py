@@ -58,8 +58,8 @@ class ProposalForm(DraftForm):
 
     def validate_grid(self, _field: SelectField) -> None:
         """Reject and clear a point outside the community."""
-        at = self.get_position().at
-        if self.map and at and not self.map.map.extent.holds(*at):
+        position = self.get_position().at
+        if self.map and position and not self.map.map.extent.holds(*position):
             self.x.data = self.y.data = self.x.raw_data = self.y.raw_data = None
             raise ValidationError(format_refusal(Refused(OFF_MAP)))
 
@@ -81,9 +81,9 @@ def finish_draft(by: Actor, proposal: Proposal, form: ProposalForm, now: datetim
 
 def _needs_confirmation(proposal: Proposal, form: ProposalForm) -> bool:
     """Return whether a similar proposal was not shown yet (P2), or is the author's own and so perhaps a repeat."""
-    words = form.words()
+    text = form.words()
     return any(
-        one.author_id == proposal.author_id
-        or url_for("proposals.proposal", code=one.code) not in (form.seen.data or ())
-        for one in similar_queries.similar(proposal.place_id, words.title, words.problem, but=proposal.id)
+        similar.author_id == proposal.author_id
+        or url_for("proposals.proposal", code=similar.code) not in (form.seen.data or ())
+        for similar in similar_queries.similar(proposal.place_id, text.title, text.problem, but=proposal.id)
     )

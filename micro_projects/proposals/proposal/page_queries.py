@@ -84,17 +84,17 @@ def authors(proposal_id: int) -> set[int]:
 
 def authors_of(ids: Sequence[int]) -> dict[int, set[int]]:
     """Return the authors, including those of merged proposals, by proposal id."""
-    found: dict[int, set[int]] = {one: set() for one in ids}
-    for one, author in db.session.execute(*_authors(list(found))):
-        found[one].add(author)
-    return found
+    authors_by_id: dict[int, set[int]] = {proposal_id: set() for proposal_id in ids}
+    for proposal_id, author in db.session.execute(*_authors(list(authors_by_id))):
+        authors_by_id[proposal_id].add(author)
+    return authors_by_id
 
 
 @built_once
 def _authors(ids: Sequence[int]) -> Select[int, int]:
     """Build a recursive query for (proposal id, author id), including merged proposals."""
-    own = select(Proposal.id.label("whole"), Proposal.id, Proposal.author_id).where(Proposal.id.in_(ids))
-    parts = own.cte("parts", recursive=True)
+    roots = select(Proposal.id.label("whole"), Proposal.id, Proposal.author_id).where(Proposal.id.in_(ids))
+    parts = roots.cte("parts", recursive=True)
     merged = select(parts.c.whole, Proposal.id, Proposal.author_id).where(
         Proposal.merged_into_id == parts.c.id
     )
@@ -114,11 +114,11 @@ def apart_from(person_id: int | None) -> ColumnElement[bool]:
 
 def refused(place_id: int) -> Sequence[Proposal]:
     """Return a community's refused proposals, except those the council decided not to refer to the district."""
-    left = exists().where(
+    was_declined = exists().where(
         JournalEntry.subject_id == Proposal.id, JournalEntry.act == "proposal.not_ask_district"
     )
     query = select(Proposal).join(SubjectRow, SubjectRow.id == Proposal.id)
-    query = query.where(SubjectRow.place_id == place_id, Proposal.state == "refused", ~left)
+    query = query.where(SubjectRow.place_id == place_id, Proposal.state == "refused", ~was_declined)
     return db.session.scalars(query.order_by(Proposal.id)).all()
 
 
@@ -151,12 +151,14 @@ def _newest_of(person_id: int, most: int) -> Executable:
 
 def submitted_from(draft_code: str, person_id: int) -> str | None:
     """Return the public code that a person's draft received on submission; None if unsubmitted or not theirs."""
-    theirs = select(Proposal.id).where(or_(Proposal.author_id == person_id, Proposal.entered_by == person_id))
+    own_ids = select(Proposal.id).where(
+        or_(Proposal.author_id == person_id, Proposal.entered_by == person_id)
+    )
     query = (
         select(SubjectRow.code)
         .join(JournalEntry, JournalEntry.subject_id == SubjectRow.id)
         .where(
-            JournalEntry.subject_id.in_(theirs),
+            JournalEntry.subject_id.in_(own_ids),
             JournalEntry.act.in_(("proposal.submit", "proposal.pool")),
             JournalEntry.facts.contains(f'"draft":"{draft_code}"', autoescape=True),
         )
@@ -170,23 +172,23 @@ def listing(
     """Return a page of a cycle's submitted proposals numbered above `after`, filtered by states, kind and title or
     code.
     """
-    query, given = _listing(cycle_id, after, limit)
+    query, params = _listing(cycle_id, after, limit)
     if states:
         query = query.where(Proposal.state.in_(states))
     if kind:
         query = query.where(Proposal.kind == kind)
     if words:
-        found = Proposal.title.icontains(words, autoescape=True)
-        query = query.where(or_(found, SubjectRow.code == words.upper()))
-    return [Line(*row) for row in db.session.execute(query, given)]
+        in_title = Proposal.title.icontains(words, autoescape=True)
+        query = query.where(or_(in_title, SubjectRow.code == words.upper()))
+    return [Line(*row) for row in db.session.execute(query, params)]
 
 
 @built_once
 def _listing(cycle_id: int, after: int, limit: int) -> Select[*tuple[Any, ...]]:
     """Build the unfiltered query for one page of a cycle's proposal list."""
-    shown = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
+    columns = (Proposal.title, Proposal.kind, Proposal.estimate, Proposal.seconds, Proposal.state)
     return (
-        select(ProposalNumber.number, SubjectRow.code, *shown, photos.first(Proposal.id))
+        select(ProposalNumber.number, SubjectRow.code, *columns, photos.first(Proposal.id))
         .select_from(ProposalNumber)
         .join(Proposal, Proposal.id == ProposalNumber.proposal_id)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
@@ -261,13 +263,17 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
     """Build the single query for a proposal's page: the proposal with this code, its text, author, cycle and other
     related data, in the order of `ProposalPage`.
     """
-    into, carried, copied, named = (aliased(SubjectRow) for _ in range(4))
+    merged_into, carried, copied, subject = (aliased(SubjectRow) for _ in range(4))
     newest = select(func.max(Decision.id)).where(Decision.proposal_id == Proposal.id)
     d1 = select(func.min(Notice.ends_at)).where(Notice.cycle_id == Cycle.id, Notice.kind == "D1")
-    down = d1.with_only_columns(Notice.id).join(Outage, unaccounted()).correlate(Cycle).exists()
+    had_outage = d1.with_only_columns(Notice.id).join(Outage, unaccounted()).correlate(Cycle).exists()
     owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None))
-    later, its = aliased(Proposal), aliased(SubjectRow)
-    continued = select(its.code).join(later, later.id == its.id).where(later.carried_from_id == Proposal.id)
+    later, later_subject = aliased(Proposal), aliased(SubjectRow)
+    continued = (
+        select(later_subject.code)
+        .join(later, later.id == later_subject.id)
+        .where(later.carried_from_id == Proposal.id)
+    )
     return (
         select(
             Proposal,
@@ -280,7 +286,7 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             Decision,
             ProposalDraft,
             Phase.ends_at,
-            into.code,
+            merged_into.code,
             carried.code,
             case((copied.kind != "matter", copied.code)),
             d1.correlate(Cycle).scalar_subquery(),
@@ -294,16 +300,16 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
             ~apart_from(judge_id) if judged else false(),
             case((Proposal.state.in_(("screened_in", "deliberating", "refused")), lost_days.newest())),
             case((Proposal.state == "deferred", round_over(Cycle.id, Proposal.simplified))),
-            case((Proposal.state == "deferred", carry_until(named.place_id, Cycle.year, Cycle.batch))),
+            case((Proposal.state == "deferred", carry_until(subject.place_id, Cycle.year, Cycle.batch))),
             case((Proposal.state == "deferred", deferral_queries.newest(JournalEntry.facts))),
             case((Proposal.state == "refused", asking_limit())),
             case((Proposal.state == inline_literal("deferred"), deferral_queries.objected())),
             case((Proposal.state == inline_literal("deferred"), deferral_queries.let_go())),
-            case((Proposal.state == inline_literal("screened_out"), down)),
+            case((Proposal.state == inline_literal("screened_out"), had_outage)),
         )
-        .join(named, named.id == Proposal.id)
-        .join(Cycle, Cycle.id == named.cycle_id)
-        .join(Place, Place.id == named.place_id)
+        .join(subject, subject.id == Proposal.id)
+        .join(Cycle, Cycle.id == subject.cycle_id)
+        .join(Place, Place.id == subject.place_id)
         .join(Person, Person.id == Proposal.author_id)
         .join(Phase, (Phase.cycle_id == Cycle.id) & (Phase.name == "proposing"))
         .outerjoin(
@@ -314,10 +320,10 @@ def _sheet(code: str, entry_id: int, judge_id: int, *, judged: bool) -> Select[*
         .outerjoin(ScreeningAppeal, ScreeningAppeal.proposal_id == Proposal.id)
         .outerjoin(Decision, Decision.id == newest.correlate(Proposal).scalar_subquery())
         .outerjoin(ProposalDraft, ProposalDraft.proposal_id == Proposal.id)
-        .outerjoin(into, into.id == Proposal.merged_into_id)
+        .outerjoin(merged_into, merged_into.id == Proposal.merged_into_id)
         .outerjoin(carried, carried.id == Proposal.carried_from_id)
         .outerjoin(copied, copied.id == Proposal.copied_from_id)
-        .where(named.kind == "proposal", named.code == code)
+        .where(subject.kind == "proposal", subject.code == code)
     )
 
 
@@ -342,12 +348,12 @@ def past(proposal_id: int) -> list[Past]:
 def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
     """Build the union query of a proposal's audit steps and notices, in chronological order."""
     unvoted = (JournalEntry.act == "proposal.not_fund") & ~JournalEntry.facts.contains('"round"')
-    in_its_place = JournalEntry.facts.contains(_IN_ITS_PLACE, autoescape=True)
+    by_office = JournalEntry.facts.contains(_IN_ITS_PLACE, autoescape=True)
     acts = select(
         JournalEntry.at.label("at"),
-        case(
-            (unvoted, NOT_VOTED_ON), (in_its_place, JournalEntry.act + OFFICE), else_=JournalEntry.act
-        ).label("act"),
+        case((unvoted, NOT_VOTED_ON), (by_office, JournalEntry.act + OFFICE), else_=JournalEntry.act).label(
+            "act"
+        ),
         literal(None, Text()).label("notice"),
         literal(0).label("kind"),
         JournalEntry.id.label("turn"),
@@ -356,20 +362,20 @@ def _past(proposal_id: int) -> CompoundSelect[*tuple[Any, ...]]:
         JournalEntry.subject_kind == "proposal",
         JournalEntry.act.in_(STEPS),
     )
-    shown = (
+    notice_rows = (
         select(Notice.posted_at, Notice.kind, Notice.code, literal(1), Notice.id)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == proposal_id)
     )
-    return union_all(acts, shown).order_by("at", "kind", "turn")
+    return union_all(acts, notice_rows).order_by("at", "kind", "turn")
 
 
 def decided_by_office(ids: Sequence[int]) -> set[int]:
     """Return the ids of those proposals whose latest decision the sub-district made in the council's place."""
     query = select(JournalEntry.subject_id, JournalEntry.facts).order_by(JournalEntry.id)
     query = query.where(JournalEntry.subject_id.in_(ids), JournalEntry.subject_kind == "proposal")
-    last = {row[0]: row[1] for row in db.session.execute(query.where(JournalEntry.act.in_(DECIDING)))}
-    return {one for one in ids if _IN_ITS_PLACE in last.get(one, "")}
+    latest_facts = {row[0]: row[1] for row in db.session.execute(query.where(JournalEntry.act.in_(DECIDING)))}
+    return {proposal_id for proposal_id in ids if _IN_ITS_PLACE in latest_facts.get(proposal_id, "")}
 
 
 def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, ProposalVersion | None]:
@@ -380,7 +386,7 @@ def two_versions(proposal_id: int, number: int) -> tuple[ProposalVersion, Propos
     query = select(ProposalVersion).where(
         ProposalVersion.proposal_id == proposal_id, ProposalVersion.number.in_((number, number - 1))
     )
-    rows = {v.number: v for v in db.session.scalars(query)}
+    rows = {version.number: version for version in db.session.scalars(query)}
     return require_found(rows.get(number), rules.NO_PROPOSAL), rows.get(number - 1)
 
 

@@ -104,7 +104,7 @@ def received(cycle_id: int) -> list[Proposal]:
     """Return a cycle's submitted proposals, excluding urgent orders."""
     ordered = select(NoticeSubject.subject_id).join(Notice, Notice.id == NoticeSubject.notice_id)
     ids = set(db.session.scalars(ordered.where(Notice.cycle_id == cycle_id, Notice.kind == "E8")))
-    return [one for one in of_cycle(cycle_id) if one.id not in ids]
+    return [proposal for proposal in of_cycle(cycle_id) if proposal.id not in ids]
 
 
 def urgent(place_id: int) -> Sequence[Proposal]:
@@ -122,7 +122,7 @@ def _urgent(place_id: int) -> Executable:
 
 def urgent_on_notice(cycle_id: int) -> Sequence[Proposal]:
     """Return a cycle's urgent orders that are still held by their notice (E8)."""
-    urgent = [one.id for one in of_cycle(cycle_id, ("urgent",))]
+    urgent = [proposal.id for proposal in of_cycle(cycle_id, ("urgent",))]
     if not urgent:
         return []
     query = select(Proposal).where(Proposal.id.in_(urgent), notices.holding("E8", Proposal.id))
@@ -177,7 +177,7 @@ def versions(ids: Sequence[int]) -> dict[int, ProposalVersion]:
     """Return the current text versions of these proposals, by proposal id."""
     if not ids:
         return {}
-    return {v.proposal_id: v for v in db.session.scalars(*_versions(ids))}
+    return {row.proposal_id: row for row in db.session.scalars(*_versions(ids))}
 
 
 @built_once
@@ -255,7 +255,7 @@ def appeal_until(proposal: Proposal) -> datetime | None:
 
 def appeals_waiting(place_id: int) -> Sequence[tuple[Proposal, ScreeningAppeal]]:
     """Return a community's undecided screening appeals with their proposals, oldest first."""
-    return [(r[0], r[1]) for r in db.session.execute(*_appeals_waiting(place_id))]
+    return [(row[0], row[1]) for row in db.session.execute(*_appeals_waiting(place_id))]
 
 
 @built_once
@@ -373,8 +373,16 @@ def carry_until(place_id: Any, year: Any, batch: Any = 1) -> ScalarSelect[dateti
     """Build a subquery for the end of the proposal period of a community's first cycle after this batch; NULL until one
     opens.
     """
-    later, its, phase = get_alias(Cycle, "carry"), get_alias(SubjectRow, "carry"), get_alias(Phase, "carry")
-    query = select(func.min(phase.ends_at)).where(phase.cycle_id == later.id, phase.name == "proposing")
-    query = query.where(its.id == later.id, its.place_id == place_id, later.ordinal > year * PER_YEAR + batch)
-    query = query.where(later.state.in_(("open", "ended")))
-    return query.correlate_except(later, its, phase).scalar_subquery()
+    later_cycle, subject, phase = (
+        get_alias(Cycle, "carry"),
+        get_alias(SubjectRow, "carry"),
+        get_alias(Phase, "carry"),
+    )
+    query = select(func.min(phase.ends_at)).where(phase.cycle_id == later_cycle.id, phase.name == "proposing")
+    query = query.where(
+        subject.id == later_cycle.id,
+        subject.place_id == place_id,
+        later_cycle.ordinal > year * PER_YEAR + batch,
+    )
+    query = query.where(later_cycle.state.in_(("open", "ended")))
+    return query.correlate_except(later_cycle, subject, phase).scalar_subquery()

@@ -185,8 +185,8 @@ def list_open_fields(proposal: object) -> tuple[str, ...]:
 
 def is_submittable(words: Text, kinds: Iterable[str]) -> bool:
     """Return whether the text is complete apart from the fields that may be left to staff (P2)."""
-    written = all(getattr(words, name) for name in NEEDED if name not in OPEN_TO_STAFF)
-    return written and words.kind in {"", *kinds} and words.estimate.fen >= 0
+    is_filled = all(getattr(words, name) for name in NEEDED if name not in OPEN_TO_STAFF)
+    return is_filled and words.kind in {"", *kinds} and words.estimate.fen >= 0
 
 
 def survey_missing(organisation: str, kind: str, answers: int | None) -> bool:
@@ -206,8 +206,8 @@ def window_last(ends_at: datetime) -> datetime:
 
 def same_text(hashes: Iterable[bytes | None]) -> bool:
     """Return whether the hashes are all present and identical, and there is at least one (invariant 3)."""
-    found = list(hashes)
-    return len(found) > 0 and None not in found and len(set(found)) == 1
+    values = list(hashes)
+    return len(values) > 0 and None not in values and len(set(values)) == 1
 
 
 BEFORE_BALLOT = ("submitted", "seconded", "screened_in", "deliberating", "deferred", "advanced")
@@ -249,10 +249,12 @@ def unfinished(
 
     Once voting is finished, those that never reached the ballot do not count: they lapse with the cycle.
     """
-    there = set(states)
-    if not disclosed or not appeals_closed or appeal_open or there & set(UNFINISHED):
+    present_states = set(states)
+    if not disclosed or not appeals_closed or appeal_open or present_states & set(UNFINISHED):
         return True
-    return not round_over(there, result=result, void=void) and bool(there & set(BEFORE_BALLOT))
+    return not round_over(present_states, result=result, void=void) and bool(
+        present_states & set(BEFORE_BALLOT)
+    )
 
 
 def round_over(states: Iterable[str], *, result: bool = False, void: bool = False) -> bool:
@@ -261,10 +263,10 @@ def round_over(states: Iterable[str], *, result: bool = False, void: bool = Fals
     None may be on the ballot, and some must be past it or the `result` published. After a `void` round, none may be
     under way.
     """
-    there = set(states)
-    if void and there & set(UNDER_WAY):
+    present_states = set(states)
+    if void and present_states & set(UNDER_WAY):
         return False
-    return (result or bool(there & set(AFTER_BALLOT))) and "on_ballot" not in there
+    return (result or bool(present_states & set(AFTER_BALLOT))) and "on_ballot" not in present_states
 
 
 APPEALS_CLOSED = "proposal.close_appeals"

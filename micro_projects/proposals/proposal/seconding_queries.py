@@ -33,9 +33,9 @@ def seconded_by(entry_id: int) -> Exists:
 
 def _of_seconders(proposal_id: int | InstrumentedAttribute[int]) -> Select[int]:
     """Build a query for all roll entry ids of a proposal's supporters; someone who re-enrolled has several."""
-    then = get_alias(RollEntry, "seconded_as")
-    query = select(RollEntry.id).join(then, then.person_id == RollEntry.person_id)
-    return query.join(Second, Second.entry_id == then.id).where(Second.proposal_id == proposal_id)
+    original_entry = get_alias(RollEntry, "seconded_as")
+    query = select(RollEntry.id).join(original_entry, original_entry.person_id == RollEntry.person_id)
+    return query.join(Second, Second.entry_id == original_entry.id).where(Second.proposal_id == proposal_id)
 
 
 def seconders(proposal_id: int) -> set[int]:

@@ -26,19 +26,19 @@ def second_sheet(by: Actor, proposal: Proposal, entries: Sequence[RollEntry], no
     require(is_worker(by, proposal.path), rules.NOT_AUTHOR)
     cycle = queries.cycle_of(proposal)
     require_open_to_support(proposal, cycle, now)
-    here = all(one.place_id == proposal.place_id and one.removed_at is None for one in entries)
-    require(entries and here, rules.NOT_LISTED)
-    require(all(one.person_id != proposal.author_id for one in entries), rules.OWN_PROPOSAL)
-    ids = {one.id for one in entries}
+    all_on_roll = all(entry.place_id == proposal.place_id and entry.removed_at is None for entry in entries)
+    require(entries and all_on_roll, rules.NOT_LISTED)
+    require(all(entry.person_id != proposal.author_id for entry in entries), rules.OWN_PROPOSAL)
+    ids = {entry.id for entry in entries}
     require(
         len(ids) == len(entries) and not seconding_queries.seconding(proposal.id, ids), rules.ALREADY_SECONDED
     )
-    db.session.add_all(Second(proposal_id=proposal.id, entry_id=one.id, at=now) for one in entries)
-    for one in entries:
+    db.session.add_all(Second(proposal_id=proposal.id, entry_id=entry.id, at=now) for entry in entries)
+    for entry in entries:
         proposal.seconds += 1
         facts = {"paper": 1, "seconds": proposal.seconds}
         journal.write_audit_entry(
-            by, "proposal.support", proposal.ref, now, on_behalf_of=one.person_id, **facts
+            by, "proposal.support", proposal.ref, now, on_behalf_of=entry.person_id, **facts
         )
     db.session.flush()
     if proposal.state == "submitted" and proposal.seconds >= cycle.pack.seconders:

@@ -74,25 +74,27 @@ def said(sentence: Sentence) -> str:
 
 def life(proposal: Any) -> list[dict[str, Any]]:
     """Return a proposal's timeline entries: its steps, its notices and those added by other packages."""
-    later: list[dict[str, Any]] = []
+    later_stages: list[dict[str, Any]] = []
     added: list[tuple[datetime, str, str, str]] = []
-    past = page_queries.past(proposal.id)
-    reached = proposal.state not in rules.BEFORE_BALLOT  # no round or project has entries before then
-    known = reached or any(step.act == "proposal.ballot" for step in past)
-    for told in proposal_hooks.collect_proposal_history.emit(proposal.id) if known else ():
-        if isinstance(told, dict):
-            later.append({"when": "", **told})
+    history = page_queries.past(proposal.id)
+    reached_ballot = proposal.state not in rules.BEFORE_BALLOT  # no round or project has entries before then
+    was_on_ballot = reached_ballot or any(step.act == "proposal.ballot" for step in history)
+    for contribution in proposal_hooks.collect_proposal_history.emit(proposal.id) if was_on_ballot else ():
+        if isinstance(contribution, dict):
+            later_stages.append({"when": "", **contribution})
         else:
-            added += [(e.at, said(e.title), e.url, "") for e in told or ()]
+            added += [(event.at, said(event.title), event.url, "") for event in contribution or ()]
     rows = [
         (step.at, f"{_(NOTICES[step.act].name)} {step.notice}", f"/notices/{step.notice}", "")
         if step.notice
-        else (step.at, _(_as_resolved(STEPS[step.act], later)), "", step.act)
-        for step in past
+        else (step.at, _(_as_resolved(STEPS[step.act], later_stages)), "", step.act)
+        for step in history
     ]
     ordered = sorted(rows + added, key=lambda row: row[0])
-    own = [{"when": moment(at), "title": title, "url": url, "act": act} for at, title, url, act in ordered]
-    return own + later if reached else own
+    entries = [
+        {"when": moment(at), "title": title, "url": url, "act": act} for at, title, url, act in ordered
+    ]
+    return entries + later_stages if reached_ballot else entries
 
 
 def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
@@ -102,14 +104,14 @@ def state_words(proposal: Any, life: Sequence[dict[str, Any]]) -> str:
     return _as_resolved(STATES[proposal.state], life)
 
 
-def _as_resolved(text: str, life: Sequence[dict[str, Any]]) -> str:
-    """Return a proposal's status `text`, reworded if its timeline `life` shows that the council or sub-district
+def _as_resolved(text: str, timeline: Sequence[dict[str, Any]]) -> str:
+    """Return a proposal's status `text`, reworded if its timeline `timeline` shows that the council or sub-district
     decided instead of a residents' vote.
     """
-    deciding = [row["act"] for row in life if row.get("act", "").startswith(DECIDING)]
+    deciding = [row["act"] for row in timeline if row.get("act", "").startswith(DECIDING)]
     if text in BY_OFFICE and deciding and deciding[-1].endswith(OFFICE):
         return BY_OFFICE[text]
-    return BY_COUNCIL.get(text, text) if any(row.get("resolve_by") == "council" for row in life) else text
+    return BY_COUNCIL.get(text, text) if any(row.get("resolve_by") == "council" for row in timeline) else text
 
 
 def told(life: Sequence[dict[str, Any]]) -> dict[str, Any]:
@@ -140,47 +142,49 @@ class OpenActs:
 
 def open_acts(sheet: ProposalPage, actor: Actor | None, until: datetime | None, now: datetime) -> OpenActs:
     """Return the actions that the actor can take on the proposal now; `until` is the current step's deadline."""
-    p = sheet.proposal
+    proposal = sheet.proposal
     if actor is None:
         return OpenActs()
 
-    def can(act: str) -> bool:
+    def has_permission(act: str) -> bool:
         """Return whether the actor has permission `act` in the proposal's area."""
-        return may(actor, act, p.place_id, p.path)
+        return may(actor, act, proposal.place_id, proposal.path)
 
-    in_time = p.state != "submitted" or (until is not None and now < until)
-    seconding = p.state in rules.OPEN_TO_SUPPORT and in_time and not sheet.carried_to
-    listed = actor.roll_entry(p.place_id) is not None
-    worker = can("proposal.prepare_screening")
-    own = actor.person_id == p.author_id
-    author = (own and listed) or worker
+    in_time = proposal.state != "submitted" or (until is not None and now < until)
+    seconding = proposal.state in rules.OPEN_TO_SUPPORT and in_time and not sheet.carried_to
+    is_on_roll = actor.roll_entry(proposal.place_id) is not None
+    worker = has_permission("proposal.prepare_screening")
+    is_own = actor.person_id == proposal.author_id
+    author = (is_own and is_on_roll) or worker
     decider = {"selected": "proposal.decide", "reconsidering": "proposal.decide_finally"}
     late = until is not None and until <= now
-    first = actor.holds(frozenset({"officer"}), p.path) or p.state == "reconsidering"
-    judges = (first or late) and not sheet.stands_aside
-    appealing = p.state == "screened_out" and sheet.appeal is None
+    decides_first = actor.holds(frozenset({"officer"}), proposal.path) or proposal.state == "reconsidering"
+    can_decide = (decides_first or late) and not sheet.stands_aside
+    appealing = proposal.state == "screened_out" and sheet.appeal is None
     return OpenActs(
-        second=seconding and listed and not own and not sheet.seconded,
+        second=seconding and is_on_roll and not is_own and not sheet.seconded,
         second_for=seconding and worker,
-        own=own and author,
-        edit=p.state == "draft" and author,
-        correct=author and p.state in version_rules.STATES,
-        photos=author and p.state in photo_rules.STATES,
-        point=author and point_rules.in_time(p.state, author=not worker) is None,
-        withdraw=author and MACHINE.can(p.state, "withdraw"),
+        own=is_own and author,
+        edit=proposal.state == "draft" and author,
+        correct=author and proposal.state in version_rules.STATES,
+        photos=author and proposal.state in photo_rules.STATES,
+        point=author and point_rules.in_time(proposal.state, author=not worker) is None,
+        withdraw=author and MACHINE.can(proposal.state, "withdraw"),
         appeal=appealing and author and _may_appeal(sheet, now),
-        carry=p.state in ("deferred", "lapsed") and author and _may_carry(sheet, now),
-        screening=p.state == "seconded" and (worker or (judges and can("proposal.screen"))),
-        conditions=p.state in ("deliberating", "deferred", "advanced") and can("proposal.condition"),
-        decision=p.state in decider and judges and can(decider[p.state]),
+        carry=proposal.state in ("deferred", "lapsed") and author and _may_carry(sheet, now),
+        screening=proposal.state == "seconded"
+        and (worker or (can_decide and has_permission("proposal.screen"))),
+        conditions=proposal.state in ("deliberating", "deferred", "advanced")
+        and has_permission("proposal.condition"),
+        decision=proposal.state in decider and can_decide and has_permission(decider[proposal.state]),
     )
 
 
-def _may_appeal(sheet: ProposalPage, now: datetime) -> bool:
+def _may_appeal(details: ProposalPage, now: datetime) -> bool:
     """Return whether an appeal against a proposal's screening is still possible: until the first notice of
     proposals (D1) ends, including outage extensions.
     """
-    return sheet.d1_ends is None or now < sheet.d1_ends or is_appeal_extended(sheet, now)
+    return details.d1_ends is None or now < details.d1_ends or is_appeal_extended(details, now)
 
 
 def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
@@ -191,60 +195,64 @@ def is_appeal_extended(sheet: ProposalPage, now: datetime) -> bool:
     return notice is not None and seems_over(notice, now)
 
 
-def _may_carry(sheet: ProposalPage, now: datetime) -> bool:
+def _may_carry(details: ProposalPage, now: datetime) -> bool:
     """Return whether the proposal can be carried into the next cycle now."""
-    p = sheet.proposal
-    following = page_queries.next_cycle(p.place_id, sheet.cycle.slug) if p.number is not None else None
-    if following is None or not queries.waits_to_be_carried(p):
+    proposal = details.proposal
+    following = (
+        page_queries.next_cycle(proposal.place_id, details.cycle.slug)
+        if proposal.number is not None
+        else None
+    )
+    if following is None or not queries.waits_to_be_carried(proposal):
         return False
     window = cycles.phases(following.id)["proposing"]
     in_time = window_open(window.starts_at, window.ends_at, now)
-    return in_time and queries.entry_of(p.author_id, p.place_id) is not None
+    return in_time and queries.entry_of(proposal.author_id, proposal.place_id) is not None
 
 
 def unsent(sheet: ProposalPage, now: datetime) -> bool:
     """Return whether the proposal is a draft that was not submitted in time."""
-    p = sheet.proposal
-    return p.state == "lapsed" and not p.is_public
+    proposal = sheet.proposal
+    return proposal.state == "lapsed" and not proposal.is_public
 
 
 def deadline(sheet: ProposalPage) -> datetime | None:
     """Return the deadline of the proposal's current step, or None if it has none."""
-    pack, state = sheet.cycle.pack, sheet.proposal.state
+    ruleset, state = sheet.cycle.pack, sheet.proposal.state
     if state == "submitted":
-        start, days = rules.window_last(sheet.window_ends), pack.seconding_days
+        start, days = rules.window_last(sheet.window_ends), ruleset.seconding_days
     elif state == "seconded":
-        start, days = sheet.proposal.state_since, pack.screening_days
+        start, days = sheet.proposal.state_since, ruleset.screening_days
     elif state == "refused":
-        start, days = sheet.proposal.state_since, pack.refusal_days
+        start, days = sheet.proposal.state_since, ruleset.refusal_days
     elif sheet.let_go is not None:
-        start, days = sheet.let_go, pack.approval_days
+        start, days = sheet.let_go, ruleset.approval_days
     else:
         return None
     return _end(sheet, start, days)
 
 
-def _end(sheet: ProposalPage, start: datetime, days: int) -> datetime:
+def _end(details: ProposalPage, start: datetime, days: int) -> datetime:
     """Return a proposal's deadline, `days` working days after `start`, or its extension after an outage if that is
     later.
     """
-    until = add_working_days(start, days, places.edition(str(sheet.calendar or 0)))
-    return max(until, lost_days.until_in(sheet.extended)) if sheet.extended else until
+    until = add_working_days(start, days, places.edition(str(details.calendar or 0)))
+    return max(until, lost_days.until_in(details.extended)) if details.extended else until
 
 
 def held_sentence(sheet: ProposalPage, held: Held) -> str:
     """Return the status sentence for a proposal blocked by an objection or a demanded new version; otherwise empty."""
-    p = sheet.proposal
-    kinds, text = HELD.get(p.state, ("", ""))
+    proposal = sheet.proposal
+    kinds, text = HELD.get(proposal.state, ("", ""))
     notices = {notice.id for notice in held.notices if notice.kind in kinds.split()}
-    holding = [one for one in held.objections if one.notice_id in notices]
-    if holding:
-        last = max(holding, key=lambda one: one.due_at or one.entered_at)
+    blocking = [objection for objection in held.objections if objection.notice_id in notices]
+    if blocking:
+        last = max(blocking, key=lambda objection: objection.due_at or objection.entered_at)
         return said(build_message(text, who=holds.who(last)))
-    if sheet.owed and p.state in ("screened_in", "deliberating"):
-        owed = queries.pending_reruns(p.id)
-        text = OWED if any(one.kind == "D1" for one in owed) else OWED_FOR_VOTE
-        return said(build_message(text, until=_end(sheet, max(one.at for one in owed), rules.RERUN_DAYS)))
+    if sheet.owed and proposal.state in ("screened_in", "deliberating"):
+        owed = queries.pending_reruns(proposal.id)
+        text = OWED if any(rerun.kind == "D1" for rerun in owed) else OWED_FOR_VOTE
+        return said(build_message(text, until=_end(sheet, max(rerun.at for rerun in owed), rules.RERUN_DAYS)))
     return ""
 
 
@@ -255,17 +263,17 @@ def first_sentence(
 
     A status in `life` from another package takes precedence.
     """
-    usual = ANSWERS_NOW[sheet.proposal.state]
-    if (there := told(life)) and there["now"] != _(usual):
-        return str(there["now"])
+    default_text = ANSWERS_NOW[sheet.proposal.state]
+    if (status_entry := told(life)) and status_entry["now"] != _(default_text):
+        return str(status_entry["now"])
     facts: dict[str, object] = {
         "seconds": sheet.proposal.seconds,
         "needed": sheet.cycle.pack.seconders,
         "until": until,
         "ends": sheet.window_ends,
     }
-    came = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
-    text = _as_resolved(next(filter(None, came), usual), life)
+    overrides = (AFTER.get((sheet.proposal.state, row.get("act", ""))) for row in life)
+    text = _as_resolved(next(filter(None, overrides), default_text), life)
     if unsent(sheet, now):
         text = UNSENT
     elif sheet.proposal.state == "pooled":
@@ -284,7 +292,7 @@ def first_sentence(
         text = MAY_BE_CARRIED
     elif sheet.counted:
         text = NOT_CARRIED if sheet.carry_until and sheet.carry_until <= now else VOTE_OVER
-    elif sheet.proposal.state == "screened_out" and sheet.appeal and text == usual:
+    elif sheet.proposal.state == "screened_out" and sheet.appeal and text == default_text:
         text = APPEAL_LOST if sheet.appeal.decided_at else APPEALED
     needed = {name: value for name, value in facts.items() if f"%({name})" in text}
     return said(Sentence(text, needed))

@@ -68,23 +68,25 @@ class Text:
     @classmethod
     def of(cls, row: Any) -> Text:
         """Build a `Text` from any object with the same attributes, such as a version or draft."""
-        return cls(**{one.name: getattr(row, one.name) for one in fields(cls)})
+        return cls(**{text_field.name: getattr(row, text_field.name) for text_field in fields(cls)})
 
     def columns(self) -> dict[str, Any]:
         """Return the fields as a dictionary of column values."""
-        return {one.name: getattr(self, one.name) for one in fields(self)}
+        return {text_field.name: getattr(self, text_field.name) for text_field in fields(self)}
 
     def clean(self) -> Text:
         """Return a normalised and truncated copy, as it is stored and hashed."""
-        kept = self.columns()
-        for name, about in SAID.items():
-            kept[name] = (text.clean_paragraphs if about.prose else text.clean_line)(kept[name])[: about.most]
-        return Text(**kept)
+        values = self.columns()
+        for name, spec in SAID.items():
+            values[name] = (text.clean_paragraphs if spec.prose else text.clean_line)(values[name])[
+                : spec.most
+            ]
+        return Text(**values)
 
     def facts(self) -> dict[str, canonical.Value]:
         """Return the canonical dictionary that is hashed and published, omitting later-added fields that are empty."""
-        kept = {name: value for name, value in self.columns().items() if value or name not in LATER}
-        return kept | {"estimate": self.estimate.fen}
+        values = {name: value for name, value in self.columns().items() if value or name not in LATER}
+        return values | {"estimate": self.estimate.fen}
 
     def hash(self) -> bytes:
         """Return the SHA-256 of the canonical text, which identifies what is voted on (invariant 3)."""
@@ -92,9 +94,9 @@ class Text:
 
     def shown(self) -> Iterator[Shown]:
         """Yield the non-empty text fields for display, except the title."""
-        for name, about in SAID.items():
+        for name, spec in SAID.items():
             if name != "title" and (value := getattr(self, name)):
-                yield Shown(name, about.label, value, about.prose)
+                yield Shown(name, spec.label, value, spec.prose)
 
 
 SAID: dict[str, Said] = {
@@ -103,8 +105,8 @@ SAID: dict[str, Said] = {
     if hasattr(hint, "__metadata__")
 }
 """The specifications of the text fields, by name and in order."""
-LATER = frozenset(one.name for one in fields(Text) if one.default == "")
-NEEDED = (*(name for name, about in SAID.items() if about.needed), "kind", "estimate")
+LATER = frozenset(text_field.name for text_field in fields(Text) if text_field.default == "")
+NEEDED = (*(name for name, spec in SAID.items() if spec.needed), "kind", "estimate")
 """The fields of a complete text."""
 OPEN_TO_STAFF = ("kind", "estimate")
 """The needed fields that an author may leave for staff to fill in at screening."""

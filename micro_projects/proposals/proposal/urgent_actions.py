@@ -42,10 +42,16 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     require(cycle.state == "open", rules.CYCLE_CLOSED)
     words = words.clean()
     require(rules.complete(words, KINDS), rules.FIELDS_MISSING)
-    left, cap = proposal_hooks.get_urgent_budget(cycle.id), cycle.pack.cap(words.kind)
-    left = max(ZERO, left - Money.sum(one.estimate for one in queries.urgent_on_notice(cycle.id)))
+    remaining, cap = proposal_hooks.get_urgent_budget(cycle.id), cycle.pack.cap(words.kind)
+    remaining = max(
+        ZERO, remaining - Money.sum(pending.estimate for pending in queries.urgent_on_notice(cycle.id))
+    )
     require(
-        words.estimate <= min(left, cap), rules.URGENT_TOO_DEAR, estimate=words.estimate, left=left, cap=cap
+        words.estimate <= min(remaining, cap),
+        rules.URGENT_TOO_DEAR,
+        estimate=words.estimate,
+        left=remaining,
+        cap=cap,
     )
     for batch in list_batches(cycle.place_id, cycle.year):
         require("not_ratified" not in queries.states(batch.id), rules.NOT_RATIFIED)
@@ -59,8 +65,8 @@ def order(by: Actor, author: int, cycle: Cycle, words: Text, now: datetime, *, m
     )
     notifications.send([author], notifications.CARRIED, proposal, now)
     sentence = build_message(ORDERED, title=words.title, code=proposal.code, estimate=words.estimate)
-    what = {"kind": words.kind, "location": words.location, "wish": mark_user_text(words.wish)}
-    facts = {"proposal": proposal.code, "estimate": words.estimate.fen, **what}
+    details = {"kind": words.kind, "location": words.location, "wish": mark_user_text(words.wish)}
+    facts = {"proposal": proposal.code, "estimate": words.estimate.fen, **details}
     post_notice(by, "E8", cycle.subject, [proposal.ref], sentence, now, facts=facts)
     return proposal
 
@@ -71,26 +77,28 @@ def may_be_ratified(proposal: Proposal, now: datetime) -> bool:
     """
     notice, listed = require_found(notices.newest(proposal.id, "E8"), rules.NO_PROPOSAL)
     past_gate = (notice.gate_unconfirmed_at or now) <= now
-    over = listed.released_at is not None or (past_gate and not gains_days(notice, now))
-    return over and not notices.open_objections(proposal.id, "E8")
+    has_ended = listed.released_at is not None or (past_gate and not gains_days(notice, now))
+    return has_ended and not notices.open_objections(proposal.id, "E8")
 
 
 def stop(proposal: Proposal, notice_code: str, by: Actor, now: datetime) -> None:
     """Stop an urgent order after an upheld objection, whatever the council decided. Idempotent."""
     if proposal.state == "urgent":
         transition_proposal(proposal, "stop", by=by, at=now, notice=notice_code)
-    elif proposal.state != "withdrawn" and all(e.act != "proposal.stop" for e in history(proposal.ref)):
+    elif proposal.state != "withdrawn" and all(
+        entry.act != "proposal.stop" for entry in history(proposal.ref)
+    ):
         journal.write_audit_entry(by, "proposal.stop", proposal.ref, now, notice=notice_code)
         proposal_hooks.proposal_transitioned.emit(proposal, "stop", now)
 
 
 def decided(proposal: Proposal, carried: bool, by: Actor, now: datetime) -> None:
     """Record whether an urgent project was ratified (`carried`) and notify its author."""
-    by_office, told = (
+    by_office, template = (
         who_decides(proposal, now),
         notifications.RATIFIED if carried else notifications.NOT_RATIFIED,
     )
     transition_proposal(proposal, "ratify" if carried else "not_ratify", by=by, at=now, **by_office)
     notifications.send(
-        [proposal.author_id], notifications.BY_OFFICE[told] if by_office else told, proposal, now
+        [proposal.author_id], notifications.BY_OFFICE[template] if by_office else template, proposal, now
     )

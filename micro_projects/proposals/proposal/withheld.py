@@ -38,13 +38,16 @@ def redact_version(version: ProposalVersion) -> Text:
 
 def redact_versions(versions: Sequence[ProposalVersion]) -> list[Text]:
     """Return the texts of several versions with redactions applied."""
-    return [without(one.words, gone) for one, gone in zip(versions, gone_of(versions), strict=True)]
+    return [
+        without(version.words, redacted)
+        for version, redacted in zip(versions, gone_of(versions), strict=True)
+    ]
 
 
 def told_with_reason(version: ProposalVersion, screening: Screening | None) -> tuple[Text, str | None]:
     """Return a version's text and its screening reason, both with redactions applied."""
-    (gone,), reason = gone_of([version]), screening.reason if screening else None
-    return without(version.words, gone), WITHHELD if reason and reason in gone else reason
+    (redacted,), reason = gone_of([version]), screening.reason if screening else None
+    return without(version.words, redacted), WITHHELD if reason and reason in redacted else reason
 
 
 def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
@@ -52,50 +55,52 @@ def gone_of(versions: Sequence[ProposalVersion]) -> list[Collection[str]]:
 
     Runs no query if the community has no redactions.
     """
-    ids = [one.proposal_id for one in versions if one.any_withheld]
+    ids = [version.proposal_id for version in versions if version.any_withheld]
     proposals = queries.by_ids(ids) if ids else ()
-    places = {place_id: withheld_words(place_id) for place_id in {one.place_id for one in proposals}}
-    gone = {one.id: places[one.place_id].get(one.author_id, ()) for one in proposals}
-    return [gone.get(one.proposal_id, ()) for one in versions]
+    places = {
+        place_id: withheld_words(place_id) for place_id in {proposal.place_id for proposal in proposals}
+    }
+    redacted = {proposal.id: places[proposal.place_id].get(proposal.author_id, ()) for proposal in proposals}
+    return [redacted.get(version.proposal_id, ()) for version in versions]
 
 
 def without(text: Text, gone: Collection[str]) -> Text:
     """Return the proposal text with each free-text field whose value is in `gone` (redacted strings) replaced by a
     "withheld" placeholder.
     """
-    instead: dict[str, Any] = {name: WITHHELD for name in OWN_WORDS if getattr(text, name) in gone}
-    return replace(text, **instead) if instead else text
+    replacements: dict[str, Any] = {name: WITHHELD for name in OWN_WORDS if getattr(text, name) in gone}
+    return replace(text, **replacements) if replacements else text
 
 
 def withheld_words(place_id: int, states: Sequence[str] = IN_FORCE) -> dict[int, set[str]]:
     """Return the proposal fields and screening reasons redacted from a community's notices, by author id."""
-    found: dict[int, set[str]] = {}
+    by_author: dict[int, set[str]] = {}
     withheld = redactions.withheld_in(place_id, NOTICES, states)
-    pairs = _words([one for facts, part in withheld for one in _named(facts, {"part": part})])
+    pairs = _words([reference for facts, part in withheld for reference in _named(facts, {"part": part})])
     if not all(facts for facts, _part in withheld):
-        pairs += [one for notice in redactions.without_facts(place_id, NOTICES) for one in _lacking(notice)]
-    for author_id, words in pairs:
-        found.setdefault(author_id, set()).add(words)
-    return found
+        pairs += [pair for notice in redactions.without_facts(place_id, NOTICES) for pair in _lacking(notice)]
+    for author_id, text in pairs:
+        by_author.setdefault(author_id, set()).add(text)
+    return by_author
 
 
 def _named(facts: Mapping[str, Any], part: Mapping[str, str]) -> Iterator[tuple[str, int, str]]:
     """Yield (proposal code, version number, field name) for each field in a public notice's JSON facts that refers
     to the redacted text `part`.
     """
-    for one in [{**facts, "text": facts}] if "wish" in facts else facts.get("proposals", ()):
-        fields = {**one.get("text", {}), "reason": one.get("reason")}
+    for proposal_facts in [{**facts, "text": facts}] if "wish" in facts else facts.get("proposals", ()):
+        fields = {**proposal_facts.get("text", {}), "reason": proposal_facts.get("reason")}
         for name in (*OWN_WORDS, "reason"):
             if fields.get(name) == part:
-                yield one["proposal"], one.get("version", 1), name
+                yield proposal_facts["proposal"], proposal_facts.get("version", 1), name
 
 
-def _words(named: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
+def _words(references: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
     """Look up each (proposal code, version number, field name) and return its (author id, text).
 
     The field ``reason`` is the screening reason.
     """
-    if not named:
+    if not references:
         return []
     query = (
         select(SubjectRow.code, Proposal.author_id, Screening.reason, ProposalVersion)
@@ -103,31 +108,31 @@ def _words(named: Sequence[tuple[str, int, str]]) -> list[tuple[int, str]]:
         .join(Proposal, Proposal.id == SubjectRow.id)
         .join(ProposalVersion, ProposalVersion.proposal_id == Proposal.id)
         .outerjoin(Screening, Screening.proposal_id == Proposal.id)
-        .where(SubjectRow.kind == Proposal.KIND, SubjectRow.code.in_({code for code, _, _ in named}))
+        .where(SubjectRow.kind == Proposal.KIND, SubjectRow.code.in_({code for code, _, _ in references}))
     )
-    known: dict[tuple[str, int, str], tuple[int, str]] = {}
+    texts: dict[tuple[str, int, str], tuple[int, str]] = {}
     for code, author_id, reason, version in db.session.execute(query):
-        words = {name: getattr(version, name) for name in OWN_WORDS} | {"reason": reason or ""}
-        known |= {(code, version.number, name): (author_id, said) for name, said in words.items()}
-    return [known[one] for one in named]
+        values = {name: getattr(version, name) for name in OWN_WORDS} | {"reason": reason or ""}
+        texts |= {(code, version.number, name): (author_id, text) for name, text in values.items()}
+    return [texts[reference] for reference in references]
 
 
 def _lacking(notice: Notice) -> list[tuple[int, str]]:
     """Return the (author id, text) pairs of proposal text redacted from a public notice whose facts were destroyed.
     They are inferred from the byte sizes of its stored texts and those that remain.
     """
-    sizes, there = redactions.own_words(notice.log_id, notice.log_index)
+    sizes, surviving = redactions.own_words(notice.log_id, notice.log_index)
     texts = _shown(notice)
     screened = [version.proposal_id for _, version in texts] if notice.kind == "D1" else []
-    reasons = {id_: one.reason for id_, one in page_queries.screenings(screened).items()}
-    shown = [
-        (author_id, words)
+    reasons = {id_: screening.reason for id_, screening in page_queries.screenings(screened).items()}
+    published = [
+        (author_id, text)
         for author_id, version in texts
-        for words in (*(getattr(version, name) for name in OWN_WORDS), reasons.get(version.proposal_id) or "")
-        if len(words.encode()) in sizes
+        for text in (*(getattr(version, name) for name in OWN_WORDS), reasons.get(version.proposal_id) or "")
+        if len(text.encode()) in sizes
     ]
-    lacking = Counter(words for _author_id, words in shown) - Counter(there)
-    return [one for one in shown if one[1] in lacking]
+    missing = Counter(text for _author_id, text in published) - Counter(surviving)
+    return [pair for pair in published if pair[1] in missing]
 
 
 def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
@@ -137,19 +142,23 @@ def _shown(notice: Notice) -> list[tuple[int, ProposalVersion]]:
     """
     listed = select(SubjectRow).join(NoticeSubject, NoticeSubject.subject_id == SubjectRow.id)
     subjects = db.session.scalars(listed.where(NoticeSubject.notice_id == notice.id)).all()
-    if any(one.kind == "round" for one in subjects):  # a result prints titles alone
+    if any(subject.kind == "round" for subject in subjects):  # a result prints titles alone
         return []
     rows = db.session.scalars(select(DisclosedText).where(DisclosedText.notice_id == notice.id))
-    noted = {row.proposal_id: row.version for row in rows}
-    first = (notice.kind, notice.number) == ("D1", 1)
-    proposals = queries.received(notice.cycle_id) if first else queries.by_ids([one.id for one in subjects])
-    authors = {one.id: one.author_id for one in proposals}
+    disclosed_versions = {row.proposal_id: row.version for row in rows}
+    is_first_notice = (notice.kind, notice.number) == ("D1", 1)
+    proposals = (
+        queries.received(notice.cycle_id)
+        if is_first_notice
+        else queries.by_ids([subject.id for subject in subjects])
+    )
+    authors = {proposal.id: proposal.author_id for proposal in proposals}
     query = select(ProposalVersion).where(
         ProposalVersion.proposal_id.in_(authors), ProposalVersion.made_at <= notice.posted_at
     )
     newest = {
-        one.proposal_id: one
-        for one in db.session.scalars(query.order_by(ProposalVersion.number))
-        if one.number == noted.get(one.proposal_id, one.number)
+        version.proposal_id: version
+        for version in db.session.scalars(query.order_by(ProposalVersion.number))
+        if version.number == disclosed_versions.get(version.proposal_id, version.number)
     }
-    return [(authors[id_], one) for id_, one in newest.items()]
+    return [(authors[id_], version) for id_, version in newest.items()]

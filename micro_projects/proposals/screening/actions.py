@@ -83,8 +83,8 @@ def screen(
     row.ground, row.reason = (None if passed else ground), reason
     db.session.flush()
     transition_proposal(proposal, "screen_in" if passed else "screen_out", by=by, at=now, ground=row.ground)
-    told = notifications.SCREENED_IN if passed else notifications.SCREENED_OUT
-    notifications.send([proposal.author_id], told, proposal, now)
+    template = notifications.SCREENED_IN if passed else notifications.SCREENED_OUT
+    notifications.send([proposal.author_id], template, proposal, now)
     if not passed:
         notifications.pass_on([proposal], notifications.TELL_OF_APPEAL, now)
 
@@ -114,7 +114,7 @@ def appeal(by: Actor, proposal: Proposal, words: str, now: datetime) -> None:
     journal.write_audit_entry(by, "proposal.appeal", proposal.ref, now, on_behalf_of=behalf)
     due = places.due_after(now, queries.cycle_of(proposal).pack.appeal_council_days)
     notifications.send([proposal.author_id], notifications.APPEALED, proposal, now, until=due)
-    conveners = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
+    conveners = [holder.person_id for holder in people.holders(proposal.path, now, ("moderator",))]
     notifications.send(conveners, notifications.APPEAL_COMES, proposal, now, until=due)
 
 

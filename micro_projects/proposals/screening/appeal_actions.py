@@ -30,8 +30,8 @@ def remind(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> Non
     permit(by, "proposal.remind_appeal", proposal.place_id, proposal.path)
     _require_open(proposal)
     journal.write_audit_entry(by, "proposal.remind_appeal", proposal.ref, now, until=until.isoformat())
-    told = [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
-    notifications.send(told, notifications.APPEAL_WAITS, proposal, now, until=until)
+    recipients = [role_holder.person_id for role_holder in people.holders(proposal.path, now, ("moderator",))]
+    notifications.send(recipients, notifications.APPEAL_WAITS, proposal, now, until=until)
 
 
 def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) -> None:
@@ -43,14 +43,16 @@ def note_overdue(by: Actor, proposal: Proposal, until: datetime, now: datetime) 
         by, "proposal.overdue", proposal.ref, now, step="appeal", until=until.isoformat()
     )
     passed_on = bool(due_queries.with_office([proposal.id]))
-    words, holder = (LATE_IN_OFFICE, "officer") if passed_on else (LATE, "council")
+    template, holder = (LATE_IN_OFFICE, "officer") if passed_on else (LATE, "council")
     offices = ("moderator", "officer", "district") if passed_on else ("moderator", "officer")
-    told = [h.person_id for h in people.holders(proposal.path, now, offices)]
-    notifications.send([proposal.author_id, *told], notifications.APPEAL_LATE, proposal, now, until=until)
+    recipients = [role_holder.person_id for role_holder in people.holders(proposal.path, now, offices)]
+    notifications.send(
+        [proposal.author_id, *recipients], notifications.APPEAL_LATE, proposal, now, until=until
+    )
     disclose_about(
         proposal,
         "proposal.overdue",
-        build_message(words, code=proposal.code, title=proposal.title, until=until),
+        build_message(template, code=proposal.code, title=proposal.title, until=until),
         at=now,
         facts={"proposal": proposal.code, "step": "appeal", "until": until.isoformat(), "held_by": holder},
     )

@@ -25,14 +25,14 @@ session.
 def near(now: datetime) -> Iterator[Due]:
     """Yield a job item for each screening appeal whose deadline is near."""
     waiting = due_queries.appeals()
-    done, working_days = (queries.done_keys(REMIND), calendar()) if waiting else (set(), None)
-    passed_on = due_queries.with_office([one.id for one in waiting])
-    for one in waiting:
+    done_keys, working_days = (queries.done_keys(REMIND), calendar()) if waiting else (set(), None)
+    passed_on = due_queries.with_office([appeal.id for appeal in waiting])
+    for appeal in waiting:
         assert working_days is not None
-        days = max(one.cycle.pack.appeal_council_days - REMIND_DAYS, 1)
-        at = add_working_days(one.since, days, working_days)
-        if at <= now < _until(one) and str(one.id) not in done and one.id not in passed_on:
-            yield Due(str(one.id), at)
+        days = max(appeal.cycle.pack.appeal_council_days - REMIND_DAYS, 1)
+        at = add_working_days(appeal.since, days, working_days)
+        if at <= now < _until(appeal) and str(appeal.id) not in done_keys and appeal.id not in passed_on:
+            yield Due(str(appeal.id), at)
 
 
 def late(now: datetime) -> Iterator[Due]:
@@ -40,18 +40,18 @@ def late(now: datetime) -> Iterator[Due]:
     sub-district.
     """
     waiting = due_queries.appeals()
-    done = queries.done_keys(OVERDUE) if waiting else set()
-    passed_on = due_queries.with_office([one.id for one in waiting])
-    for one in waiting:
-        key = f"{one.id}:office" if one.id in passed_on else str(one.id)
-        until = passed_on.get(one.id) or _until(one)
-        if until <= now and key not in done:
+    done_keys = queries.done_keys(OVERDUE) if waiting else set()
+    passed_on = due_queries.with_office([appeal.id for appeal in waiting])
+    for appeal in waiting:
+        key = f"{appeal.id}:office" if appeal.id in passed_on else str(appeal.id)
+        until = passed_on.get(appeal.id) or _until(appeal)
+        if until <= now and key not in done_keys:
             yield Due(key, until)
 
 
-def _until(one: due_queries.Waiting) -> datetime:
+def _until(appeal: due_queries.Waiting) -> datetime:
     """Return the council's deadline for deciding a waiting appeal."""
-    return places.due_after(one.since, one.cycle.pack.appeal_council_days)
+    return places.due_after(appeal.since, appeal.cycle.pack.appeal_council_days)
 
 
 def remind(due: Due, now: datetime) -> None:

@@ -88,8 +88,10 @@ def decide(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
             notifications.ASK_COMES_AFTER_DISTRICT,
         )
     )
-    told = approved if ruling.approved else refused
-    notifications.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
+    template = approved if ruling.approved else refused
+    notifications.send(
+        [proposal.author_id, *seconding_queries.seconders(proposal.id)], template, proposal, now
+    )
     if ruling.approved:
         proposal_hooks.proposal_approved.emit(proposal, by, now)
     else:
@@ -114,9 +116,9 @@ def asked(proposal_id: int, carried: bool, by: Actor, now: datetime) -> None:
         transition_proposal(proposal, "ask_district", by=by, at=now, **by_office)
     else:
         journal.write_audit_entry(by, "proposal.not_ask_district", proposal.ref, now, **by_office)
-    told = notifications.DISTRICT_ASKED if carried else notifications.DISTRICT_NOT_ASKED
+    template = notifications.DISTRICT_ASKED if carried else notifications.DISTRICT_NOT_ASKED
     notifications.send(
-        [proposal.author_id], notifications.BY_OFFICE[told] if by_office else told, proposal, now
+        [proposal.author_id], notifications.BY_OFFICE[template] if by_office else template, proposal, now
     )
 
 
@@ -129,10 +131,13 @@ def ask_untils(refused: Sequence[Proposal]) -> dict[int, datetime]:
     """Return the referral deadlines of several refused proposals, by id."""
     if not refused:
         return {}
-    working_days, of_cycle = places.calendar(), {p.cycle_id: p for p in refused}
-    days = {one: queries.cycle_of(p).pack.refusal_days for one, p in of_cycle.items()}
-    first = {p.id: add_working_days(p.state_since, days[p.cycle_id], working_days) for p in refused}
-    return lost_days.ends_of(first)
+    working_days, of_cycle = places.calendar(), {proposal.cycle_id: proposal for proposal in refused}
+    days = {cycle_id: queries.cycle_of(proposal).pack.refusal_days for cycle_id, proposal in of_cycle.items()}
+    deadlines = {
+        proposal.id: add_working_days(proposal.state_since, days[proposal.cycle_id], working_days)
+        for proposal in refused
+    }
+    return lost_days.ends_of(deadlines)
 
 
 def _first_given(proposal: Proposal) -> datetime:
@@ -142,7 +147,7 @@ def _first_given(proposal: Proposal) -> datetime:
 
 def _conveners(proposal: Proposal, now: datetime) -> list[int]:
     """Return the person ids of the council moderators for the proposal's community."""
-    return [h.person_id for h in people.holders(proposal.path, now, ("moderator",))]
+    return [holder.person_id for holder in people.holders(proposal.path, now, ("moderator",))]
 
 
 def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Decision:
@@ -157,8 +162,10 @@ def decide_finally(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime)
     row = _write(by, proposal, ruling, now)
     facts = {"meeting": ruling.meeting_number, "ground": ruling.ground}
     transition_proposal(proposal, "approve" if ruling.approved else "refuse", by=by, at=now, **facts)
-    told = notifications.APPROVED_BY_DISTRICT if ruling.approved else notifications.REFUSED_FINALLY
-    notifications.send([proposal.author_id, *seconding_queries.seconders(proposal.id)], told, proposal, now)
+    template = notifications.APPROVED_BY_DISTRICT if ruling.approved else notifications.REFUSED_FINALLY
+    notifications.send(
+        [proposal.author_id, *seconding_queries.seconders(proposal.id)], template, proposal, now
+    )
     event = proposal_hooks.proposal_approved if ruling.approved else proposal_hooks.proposal_refused
     event.emit(proposal, by, now)
     _disclose_ruling(proposal, ruling, APPROVED if ruling.approved else REFUSED_FINALLY, now)
@@ -174,10 +181,10 @@ def refusal_stands(by: Actor, proposal: Proposal, now: datetime) -> None:
     require(proposal.state == "refused" and now >= until, rules.NOT_YET_OVERDUE, until=until)
     require(not due_queries.asking_with_office([proposal.id]), WRONG_STATE)
     undecided = proposal in page_queries.refused(proposal.place_id)
-    if undecided and (later := making_up.later_end(proposal.state_since, _first_given(proposal), now)):
-        journal.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=later.isoformat())
-        told = [proposal.author_id, *_conveners(proposal, now)]
-        notifications.send(told, notifications.ASK_LONGER, proposal, now, until=later)
+    if undecided and (extended := making_up.later_end(proposal.state_since, _first_given(proposal), now)):
+        journal.write_audit_entry(by, "proposal.extend", proposal.ref, now, until=extended.isoformat())
+        recipients = [proposal.author_id, *_conveners(proposal, now)]
+        notifications.send(recipients, notifications.ASK_LONGER, proposal, now, until=extended)
         return
     transition_proposal(proposal, "lapse", by=by, at=now)
     notifications.send([proposal.author_id], notifications.REFUSED_FINALLY, proposal, now)
@@ -205,8 +212,8 @@ def _require_not_held(proposal: Proposal) -> None:
     """Raise `Refused` while an objection to the proposal's first (D1) or deliberation (D2) notice is open;
     upholding it after approval would have no effect.
     """
-    held = notices.open_objections(proposal.id, "D1") + notices.open_objections(proposal.id, "D2")
-    require(held == 0, HELD, open=held)
+    open_count = notices.open_objections(proposal.id, "D1") + notices.open_objections(proposal.id, "D2")
+    require(open_count == 0, HELD, open=open_count)
 
 
 def _require_sound(by: Actor, proposal: Proposal, ruling: Ruling) -> None:
@@ -242,12 +249,12 @@ def _write(by: Actor, proposal: Proposal, ruling: Ruling, now: datetime) -> Deci
 
 def _disclose_ruling(proposal: Proposal, ruling: Ruling, msgid: str, now: datetime) -> None:
     """Write the public log entry for an approval or refusal."""
-    named = {"code": proposal.code, "title": proposal.title, "number": ruling.meeting_number}
+    params = {"code": proposal.code, "title": proposal.title, "number": ruling.meeting_number}
     if ruling.approved:
-        named["estimate"] = proposal.estimate  # type: ignore[assignment]
+        params["estimate"] = proposal.estimate  # type: ignore[assignment]
     _disclose(
         f"proposal.{proposal.state}",  # approved, refused, refused_finally
-        Sentence(msgid, named),
+        Sentence(msgid, params),
         proposal,
         now,
         {

@@ -33,8 +33,8 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
     permit(by, "proposal.note_overdue", proposal.place_id, proposal.path)
     journal.write_audit_entry(by, "proposal.overdue", proposal.ref, now, step=what, until=until.isoformat())
     holders = people.holders(proposal.path, now, ("officer", "district"))
-    told = [h.person_id for h in holders]
-    notifications.send(told, notifications.OVERDUE, proposal, now, step=STEPS[what])
+    recipients = [holder.person_id for holder in holders]
+    notifications.send(recipients, notifications.OVERDUE, proposal, now, step=STEPS[what])
     disclose_about(
         proposal,
         "proposal.overdue",

@@ -44,7 +44,7 @@ def prepare(code: str) -> Any:
     """Save a worker's screening notes."""
     form, proposal = PrepareForm(), queries.by_code(code)
 
-    def do(at: datetime) -> None:
+    def save_notes(at: datetime) -> None:
         """Save the screening notes unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
         screening_actions.prepare_screening(
@@ -53,7 +53,7 @@ def prepare(code: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        save_notes,
         lambda refused: _screening_page(code, form, ReviewForm(formdata=None), format_refusal_lines(refused)),
         address(code),
     )
@@ -65,7 +65,7 @@ def screen(code: str) -> Any:
     """Submit the officer's screening decision (P4)."""
     form, proposal = ReviewForm(), queries.by_code(code)
 
-    def do(at: datetime) -> None:
+    def save_screening(at: datetime) -> None:
         """Record the screening decision unless the text changed since the page was loaded."""
         require_unchanged(proposal.version)
         passed = form.passed.data == "yes"
@@ -80,7 +80,7 @@ def screen(code: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        save_screening,
         lambda refused: _screening_page(
             code, PrepareForm(formdata=None), form, format_refusal_lines(refused)
         ),
@@ -89,23 +89,25 @@ def screen(code: str) -> Any:
     )
 
 
-def _screening_page(code: str, preparing: Any, deciding: Any, extra: Any = ()) -> str:
+def _screening_page(code: str, notes_form: Any, decision_form: Any, extra: Any = ()) -> str:
     """Render the screening page with whichever of the two forms the user may submit."""
-    sheet = page_queries.load_proposal_page(code, judge_id=get_actor().id)
-    p, aside = sheet.proposal, sheet.stands_aside
-    require(may(get_actor(), "proposal.screening", p.place_id, p.path), NOT_ALLOWED)
-    prepares = may(get_actor(), "proposal.prepare_screening", p.place_id, p.path)
-    require(prepares or not aside, rules.OWN_INTEREST)
-    record_version(p.version)
+    details = page_queries.load_proposal_page(code, judge_id=get_actor().id)
+    proposal, is_recused = details.proposal, details.stands_aside
+    require(may(get_actor(), "proposal.screening", proposal.place_id, proposal.path), NOT_ALLOWED)
+    prepares = may(get_actor(), "proposal.prepare_screening", proposal.place_id, proposal.path)
+    require(prepares or not is_recused, rules.OWN_INTEREST)
+    record_version(proposal.version)
     return render_template(
         "proposals/screening.html",
-        sheet=sheet,
-        p=p,
-        text=sheet.version,
-        limit=Money(sheet.cycle.pack.simplified_limit),
-        preparing=preparing if prepares else None,
-        deciding=deciding if may(get_actor(), "proposal.screen", p.place_id, p.path) and not aside else None,
-        until=showing.deadline(sheet),
+        sheet=details,
+        p=proposal,
+        text=details.version,
+        limit=Money(details.cycle.pack.simplified_limit),
+        preparing=notes_form if prepares else None,
+        deciding=decision_form
+        if may(get_actor(), "proposal.screen", proposal.place_id, proposal.path) and not is_recused
+        else None,
+        until=showing.deadline(details),
         extra=list(extra),
         **WORDS,
     )
@@ -125,16 +127,16 @@ def decide(code: str) -> Any:
     form, proposal = DecisionForm(), queries.by_code(code)
     between(form.meeting_on, proposal.state_since, now())
     final = proposal.state == "reconsidering"
-    take = decision_actions.decide_finally if final else decision_actions.decide
+    decide_action = decision_actions.decide_finally if final else decision_actions.decide
 
-    def do(at: datetime) -> None:
+    def save_decision(at: datetime) -> None:
         """Store the attached document and record the decision."""
-        kept = _keep(form, proposal, at)
-        take(get_actor(), proposal, _ruling(form, kept), at)
+        file_id = _keep(form, proposal, at)
+        decide_action(get_actor(), proposal, _ruling(form, file_id), at)
 
     return handle_form(
         form,
-        do,
+        save_decision,
         lambda refused: _decision_page(code, form, format_refusal_lines(refused)),
         address(code),
         within=publish,
@@ -160,25 +162,25 @@ def _keep(form: DecisionForm, proposal: Any, at: Any) -> int | None:
         return None
     with force_chinese():
         alt = _("提案%(code)s的会议决定", code=proposal.code)
-    where = proposal.ref, proposal.place_id, proposal.path
-    return file_actions.attach_file(get_actor(), prepared, *where, alt, at, public=False).id
+    owner = proposal.ref, proposal.place_id, proposal.path
+    return file_actions.attach_file(get_actor(), prepared, *owner, alt, at, public=False).id
 
 
 def _decision_page(code: str, form: Any, extra: Any = ()) -> str:
     """Render the approval form. Raises `Refused` without permission or with a conflict of interest."""
-    sheet = page_queries.load_proposal_page(code)
-    p = sheet.proposal
-    act_name = "proposal.decide_finally" if p.state == "reconsidering" else "proposal.decide"
-    require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)
-    require_no_interest(get_actor(), p)
+    details = page_queries.load_proposal_page(code)
+    proposal = details.proposal
+    act_name = "proposal.decide_finally" if proposal.state == "reconsidering" else "proposal.decide"
+    require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
+    require_no_interest(get_actor(), proposal)
     return render_template(
         "proposals/decision.html",
-        sheet=sheet,
-        p=p,
-        text=sheet.version,
+        sheet=details,
+        p=proposal,
+        text=details.version,
         form=form,
-        sound=p.version > 0 and rules.same_text(decision_actions.hashes(p)),
-        until=showing.deadline(sheet),
+        sound=proposal.version > 0 and rules.same_text(decision_actions.hashes(proposal)),
+        until=showing.deadline(details),
         extra=list(extra),
         **WORDS,
     )

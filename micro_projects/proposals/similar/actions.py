@@ -35,7 +35,7 @@ def index_all() -> int:
         ProposalVersion,
         (ProposalVersion.proposal_id == Proposal.id) & (ProposalVersion.number == Proposal.version),
     )
-    found = [(row[0], row[1]) for row in db.session.execute(query)]
-    for proposal, version in found:
+    pairs = [(row[0], row[1]) for row in db.session.execute(query)]
+    for proposal, version in pairs:
         index(proposal, version.title, version.problem)
-    return len(found)
+    return len(pairs)

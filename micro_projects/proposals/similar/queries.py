@@ -35,15 +35,18 @@ class Similar(NamedTuple):
 
 def similar(place_id: int, title: str, problem: str, but: int = 0) -> list[Similar]:
     """Return the community's submitted proposals most similar to a text, open cycles first, excluding id `but`."""
-    mine = rules.weights(title, problem)
-    asked = list(mine)[: rules.MOST_TERMS]
-    having = _of_place(place_id)
-    known = frequencies(having, asked)
-    found = {row.id: (row, problem) for row, problem in _rows(candidates(having, rules.rarest(known)))}
-    found.pop(but, None)
-    common = [term for term, n in known.items() if n >= rules.RARE]
-    texts = [rules.Text(key, row.title, problem) for key, (row, problem) in found.items()]
-    best = [found[key][0] for key in rules.most_alike(mine, texts, common)]
+    weights = rules.weights(title, problem)
+    terms = list(weights)[: rules.MOST_TERMS]
+    select_by_term = _of_place(place_id)
+    term_counts = frequencies(select_by_term, terms)
+    candidates_by_id = {
+        row.id: (row, problem)
+        for row, problem in _rows(candidates(select_by_term, rules.rarest(term_counts)))
+    }
+    candidates_by_id.pop(but, None)
+    common = [term for term, count in term_counts.items() if count >= rules.RARE]
+    texts = [rules.Text(key, row.title, problem) for key, (row, problem) in candidates_by_id.items()]
+    best = [candidates_by_id[key][0] for key in rules.most_alike(weights, texts, common)]
     return sorted(best, key=lambda row: not row.cycle_open)
 
 
@@ -79,9 +82,9 @@ def candidates(having: Having, terms: Sequence[str]) -> list[int]:
     for term in terms:
         newest = having(term).order_by(desc("id")).limit(rules.RARE).subquery()
         shared.append(select(newest.c.id))
-    each = union_all(*shared).subquery()
-    query = select(each.c.id).group_by(each.c.id)
-    query = query.order_by(func.count().desc(), each.c.id.desc())
+    matches = union_all(*shared).subquery()
+    query = select(matches.c.id).group_by(matches.c.id)
+    query = query.order_by(func.count().desc(), matches.c.id.desc())
     return list(db.session.scalars(query.limit(rules.CANDIDATES)))
 
 
@@ -115,9 +118,9 @@ def versions(found: Collection[Similar], entry_id: int = 0) -> dict[str, int]:
     """Return the current version number by proposal code, omitting proposals the resident of `entry_id` has
     seconded.
     """
-    codes = {one.id: one.code for one in found}
-    asked = select(Proposal.id, Proposal.version).where(Proposal.id.in_(codes), ~seconded_by(entry_id))
-    return {codes[key]: version for key, version in db.session.execute(asked)} if codes else {}
+    codes = {proposal.id: proposal.code for proposal in found}
+    query = select(Proposal.id, Proposal.version).where(Proposal.id.in_(codes), ~seconded_by(entry_id))
+    return {codes[key]: version for key, version in db.session.execute(query)} if codes else {}
 
 
 def own_drafts(
@@ -131,5 +134,5 @@ def own_drafts(
         .where(Proposal.author_id == person_id, SubjectRow.place_id == place_id, Proposal.id != but)
     )
     rows = {row[0]: row for row in db.session.execute(query)}
-    best = rules.most_alike(mine, [rules.Text(r[0], r[2], r[3]) for r in rows.values()])
+    best = rules.most_alike(mine, [rules.Text(draft[0], draft[2], draft[3]) for draft in rows.values()])
     return [(rows[key][1], rows[key][2]) for key in best]

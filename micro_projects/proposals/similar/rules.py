@@ -41,12 +41,12 @@ def terms(text: str) -> list[str]:
     """Return the distinct search terms of a text, without stop words, single characters or English plural endings."""
     import rjieba  # imported lazily because it loads a dictionary
 
-    found: dict[str, None] = {}
+    distinct: dict[str, None] = {}
     for run in _RUN.findall(normalize("NFKC", text).casefold()):
         for word in rjieba.cut_for_search(run) if re.match(f"[{CJK}]", run) else [_singular(run)]:
             if len(word) > 1 and word not in _ORDINARY:
-                found[word] = None
-    return list(found)
+                distinct[word] = None
+    return list(distinct)
 
 
 def _singular(word: str) -> str:
@@ -56,25 +56,30 @@ def _singular(word: str) -> str:
 
 def weights(title: str, problem: str) -> dict[str, float]:
     """Return the weight of each term of a proposal; title terms count double."""
-    found = dict.fromkeys(terms(title), OF_TITLE)
-    return found | {term: 1.0 for term in terms(problem[:PROBLEM]) if term not in found}
+    title_weights = dict.fromkeys(terms(title), OF_TITLE)
+    return title_weights | {term: 1.0 for term in terms(problem[:PROBLEM]) if term not in title_weights}
 
 
 def rarest(known: Mapping[str, int], most: int = LOOKED_UP) -> list[str]:
     """Return up to `most` terms with the lowest non-zero frequency."""
-    return sorted((t for t, n in known.items() if n), key=lambda t: (known[t], t))[:most]
+    return sorted((term for term, count in known.items() if count), key=lambda term: (known[term], term))[
+        :most
+    ]
 
 
 def likeness(mine: Mapping[str, float], theirs: Mapping[str, float], common: Iterable[str] = ()) -> float:
     """Return the cosine similarity (0 to 1) of two weighted term sets, with `common` terms at a quarter weight."""
-    little = frozenset(common)
+    common_terms = frozenset(common)
 
-    def weight(side: Mapping[str, float], term: str) -> float:
+    def get_weight(side: Mapping[str, float], term: str) -> float:
         """Return a term's weight, reduced if it is common."""
-        return side[term] * (COMMON_WEIGHT if term in little else 1.0)
+        return side[term] * (COMMON_WEIGHT if term in common_terms else 1.0)
 
-    shared = sum(weight(mine, t) * weight(theirs, t) for t in mine.keys() & theirs.keys())
-    size = sqrt(sum(weight(mine, t) ** 2 for t in mine) * sum(weight(theirs, t) ** 2 for t in theirs))
+    shared = sum(get_weight(mine, word) * get_weight(theirs, word) for word in mine.keys() & theirs.keys())
+    size = sqrt(
+        sum(get_weight(mine, word) ** 2 for word in mine)
+        * sum(get_weight(theirs, word) ** 2 for word in theirs)
+    )
     return shared / size if size else 0.0
 
 
@@ -100,5 +105,6 @@ def ranked(
 ) -> list[tuple[float, int]]:
     """Return (similarity score, key) for each proposal text against the weighted search terms `mine`, best first."""
     return sorted(
-        ((likeness(mine, weights(o.title, o.problem), common), o.key) for o in others), reverse=True
+        ((likeness(mine, weights(other.title, other.problem), common), other.key) for other in others),
+        reverse=True,
     )

@@ -32,33 +32,38 @@ class Line(NamedTuple):
 
 def lines(found: Iterable[Similar], me: Actor) -> list[Line]:
     """Return a display line with a suggested next step for each similar proposal."""
-    return [_line(one, me) for one in found]
+    return [_line(similar, me) for similar in found]
 
 
-def _line(one: Similar, me: Actor) -> Line:
+def _line(similar: Similar, actor: Actor) -> Line:
     """Build the display line for a similar proposal, with advice that depends on its state and author."""
-    url = url_for("proposals.proposal", code=one.code)
-    told = f"{_('%(year)s年', year=one.year)} · {_(OF_ANY_CYCLE[one.state])}"
-    if one.author_id == me.person_id:
-        return Line(one.title, url, told, _("这是您自己提过的。"), _("查看这件提案"), second=False)
-    if one.state == "pooled" or (one.cycle_open and one.state == "submitted"):
-        told += " · " + ngettext("%(num)s 人附议", "%(num)s 人附议", one.seconds)
+    url = url_for("proposals.proposal", code=similar.code)
+    status = f"{_('%(year)s年', year=similar.year)} · {_(OF_ANY_CYCLE[similar.state])}"
+    if similar.author_id == actor.person_id:
+        return Line(similar.title, url, status, _("这是您自己提过的。"), _("查看这件提案"), second=False)
+    if similar.state == "pooled" or (similar.cycle_open and similar.state == "submitted"):
+        status += " · " + ngettext("%(num)s 人附议", "%(num)s 人附议", similar.seconds)
         return Line(
-            one.title,
+            similar.title,
             url,
-            told,
+            status,
             _("一样的事，附议这一件，比再提一件更容易办成。"),
             _("看全文、附议"),
             second=True,
         )
-    if one.cycle_open and one.state in _TALKED_OF:
+    if similar.cycle_open and similar.state in _TALKED_OF:
         advice = _("已经在商议：去讨论里补充您的想法；您的提案初审通过后，也可以提议合并。")
-        return Line(one.title, f"{url}/discussion", told, advice, _("去讨论"), second=False)
-    if one.cycle_open and one.state in ("seconded", "screened_in", "advanced", "on_ballot"):
+        return Line(similar.title, f"{url}/discussion", status, advice, _("去讨论"), second=False)
+    if similar.cycle_open and similar.state in ("seconded", "screened_in", "advanced", "on_ballot"):
         advice = _("已经在往下办，不用再提；想补充的，可以告诉提案人或社区。")
-        return Line(one.title, url, told, advice, _("查看进展"), second=False)
+        return Line(similar.title, url, status, advice, _("查看进展"), second=False)
     return Line(
-        one.title, url, told, _("以前提过，看看后来怎样了，再决定要不要提。"), _("查看结果"), second=False
+        similar.title,
+        url,
+        status,
+        _("以前提过，看看后来怎样了，再决定要不要提。"),
+        _("查看结果"),
+        second=False,
     )
 
 

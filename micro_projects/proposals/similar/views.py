@@ -31,28 +31,28 @@ LEAST_TYPED = 2
 @allow("proposal.read_draft")
 def similar(place: str) -> Any:
     """Render the proposals similar to the title ``q`` and ``problem``, excluding the draft ``but``. Rate limited."""
-    community, who = places.place(place), get_actor()
+    community, actor = places.place(place), get_actor()
     title = clean_line(request.args.get("q", "")[: similar_rules.MOST_TYPED])
     problem = clean_paragraphs(request.args.get("problem", "")[: similar_rules.MOST_TYPED])
-    if who.person_id is None or not _slowly(who.person_id):
+    if actor.person_id is None or not _slowly(actor.person_id):
         return "", 429
-    found: list[similar_showing.Line] = []
+    suggestions: list[similar_showing.Line] = []
     if len(title) + len(problem) >= LEAST_TYPED:
-        mine, but = similar_rules.weights(title, problem), request.args.get("but", "")
-        drafts = similar_queries.own_drafts(community.id, who.person_id, mine)
-        found += similar_showing.draft_lines(d for d in drafts if d[0] != but)
-        found += similar_showing.lines(similar_queries.similar(community.id, title, problem), who)
-    answer = current_app.make_response(render_template("proposals/similar.html", found=found))
-    answer.headers["Cache-Control"] = "private, no-store"
-    return answer
+        weights, excluded_code = similar_rules.weights(title, problem), request.args.get("but", "")
+        drafts = similar_queries.own_drafts(community.id, actor.person_id, weights)
+        suggestions += similar_showing.draft_lines(draft for draft in drafts if draft[0] != excluded_code)
+        suggestions += similar_showing.lines(similar_queries.similar(community.id, title, problem), actor)
+    response = current_app.make_response(render_template("proposals/similar.html", found=suggestions))
+    response.headers["Cache-Control"] = "private, no-store"
+    return response
 
 
 def _slowly(person_id: int) -> bool:
     """Count a request and return whether the person is within this process's rate limit."""
-    asked = current_app.extensions.setdefault("similar_asked", {})
-    if len(asked) > REMEMBERED:
-        asked.clear()
-    times, at = asked.setdefault(person_id, deque(maxlen=MOST)), monotonic()
+    times_by_person = current_app.extensions.setdefault("similar_asked", {})
+    if len(times_by_person) > REMEMBERED:
+        times_by_person.clear()
+    times, at = times_by_person.setdefault(person_id, deque(maxlen=MOST)), monotonic()
     if len(times) == MOST and at - times[0] < A_MINUTE:
         return False
     times.append(at)

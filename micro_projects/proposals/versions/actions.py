@@ -51,9 +51,9 @@ def fill_open_fields(
     if (kind, estimate) == (proposal.kind, proposal.estimate):
         return
     require(proposal.state in rules.STATES, WRONG_STATE)
-    words = replace(queries.version(proposal.id, proposal.version).words, kind=kind, estimate=estimate)
-    require(proposal_rules.is_submittable(words, KINDS), proposal_rules.OPEN_FIELDS)
-    add_version(proposal, words, by.id, now)
+    text = replace(queries.version(proposal.id, proposal.version).words, kind=kind, estimate=estimate)
+    require(proposal_rules.is_submittable(text, KINDS), proposal_rules.OPEN_FIELDS)
+    add_version(proposal, text, by.id, now)
     journal.write_audit_entry(by, "proposal.fill_in", proposal.ref, now, version=proposal.version)
 
 

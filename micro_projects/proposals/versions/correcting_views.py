@@ -25,9 +25,9 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 @allow("proposal.correct")
 def correcting(code: str) -> Any:
     """Show the correction form, prefilled with the current text."""
-    sheet, form = page_queries.load_proposal_page(code), WordsForm(formdata=None)
-    form.leave_open(proposal_rules.list_open_fields(sheet.proposal))
-    fill_from(form, queries.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
+    details, form = page_queries.load_proposal_page(code), WordsForm(formdata=None)
+    form.leave_open(proposal_rules.list_open_fields(details.proposal))
+    fill_from(form, queries.text_of(require_found(details.version, proposal_rules.NO_PROPOSAL)))
     return _page(form, code)
 
 
@@ -40,7 +40,7 @@ def correct(code: str) -> Any:
     if not form.validate() or not form.complete():
         return _page(form, code), 422
 
-    def do(at: datetime) -> None:
+    def save_correction(at: datetime) -> None:
         """Save the correction unless the text changed since the page was loaded."""
         proposal = queries.by_code(code)
         require_unchanged(proposal.version)
@@ -48,7 +48,7 @@ def correct(code: str) -> Any:
 
     return handle_form(
         None,
-        do,
+        save_correction,
         lambda refused: _page(form, code, refused),
         url_for("proposals.proposal", code=code),
     )
@@ -56,14 +56,14 @@ def correct(code: str) -> Any:
 
 def _page(form: WordsForm, code: str, refused: Refused | None = None) -> str:
     """Render the correction form for the proposal's author."""
-    sheet = page_queries.load_proposal_page(code)
-    require_author(get_actor(), sheet.proposal)
-    require(sheet.proposal.state in rules.STATES or (refused and sheet.version), rules.TOO_LATE)
-    record_version(sheet.proposal.version)
+    details = page_queries.load_proposal_page(code)
+    require_author(get_actor(), details.proposal)
+    require(details.proposal.state in rules.STATES or (refused and details.version), rules.TOO_LATE)
+    record_version(details.proposal.version)
     return render_template(
         "proposals/correct.html",
-        sheet=sheet,
-        p=sheet.proposal,
+        sheet=details,
+        p=details.proposal,
         form=form,
         most=rules.MOST,
         extra=format_refusal_lines(refused),

@@ -28,7 +28,9 @@ UNCHANGED = Refusal("unchanged", N_("文字没有变。"), N_("改好再按“�
 def only_typing(old: Text, new: Text) -> bool:
     """Return whether the new text differs from the old by no more than small typo fixes."""
     same = all(
-        getattr(old, one.name) == getattr(new, one.name) for one in fields(Text) if one.name not in SAID
+        getattr(old, field.name) == getattr(new, field.name)
+        for field in fields(Text)
+        if field.name not in SAID
     )
     return same and all(_changed(getattr(old, name), getattr(new, name)) <= MOST for name in SAID)
 
@@ -36,4 +38,4 @@ def only_typing(old: Text, new: Text) -> bool:
 def _changed(old: str, new: str) -> int:
     """Return the number of characters that differ between two strings."""
     steps = SequenceMatcher(None, old, new, autojunk=False).get_opcodes()
-    return sum(max(i2 - i1, j2 - j1) for what, i1, i2, j1, j2 in steps if what != "equal")
+    return sum(max(i2 - i1, j2 - j1) for tag, i1, i2, j1, j2 in steps if tag != "equal")

@@ -20,9 +20,13 @@ class FieldChange(NamedTuple):
 
 def field_changes(old: Text, new: Text) -> list[FieldChange]:
     """Return the word-level changes in each field that differs between two texts, in display order."""
-    shown = [(_(about.label), getattr(old, name), getattr(new, name)) for name, about in SAID.items()]
-    shown += [
+    fields = [(_(spec.label), getattr(old, name), getattr(new, name)) for name, spec in SAID.items()]
+    fields += [
         (_("类别"), _(KINDS[old.kind]) if old.kind else "", _(KINDS[new.kind]) if new.kind else ""),
         (_("估算"), str(old.estimate or ""), str(new.estimate or "")),
     ]
-    return [FieldChange(label, word_diff.changes(a, b)) for label, a, b in shown if a != b]
+    return [
+        FieldChange(label, word_diff.changes(old_value, new_value))
+        for label, old_value, new_value in fields
+        if old_value != new_value
+    ]

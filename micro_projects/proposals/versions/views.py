@@ -19,17 +19,17 @@ from micro_projects.web.access import allow
 @allow("proposal.read")
 def versions(code: str) -> Any:
     """List a proposal's versions and compare ``old`` with ``new``; by default the newest two."""
-    sheet = page_queries.load_proposal_page(code)
-    lines = version_queries.of(sheet.proposal.id)
+    details = page_queries.load_proposal_page(code)
+    lines = version_queries.of(details.proposal.id)
     require(bool(lines), rules.NO_PROPOSAL)
     new = _asked("new", len(lines), len(lines))
     old = _asked("old", max(1, new - 1), len(lines))
     first, second = sorted((old, new))
-    texts = redact_versions([lines[n - 1].version for n in (first, second)])
+    texts = redact_versions([lines[number - 1].version for number in (first, second)])
     return render_template(
         "proposals/versions.html",
-        sheet=sheet,
-        p=sheet.proposal,
+        sheet=details,
+        p=details.proposal,
         lines=lines,
         old=first,
         new=second,
@@ -37,8 +37,8 @@ def versions(code: str) -> Any:
     )
 
 
-def _asked(name: str, usual: int, most: int) -> int:
-    """Return query argument `name` as a version number from 1 to `most`, or `usual` if missing or invalid."""
-    typed = request.args.get(name, "")
-    number = int(typed) if typed.isascii() and typed.isdigit() and len(typed) < 6 else 0
-    return number if 1 <= number <= most else usual
+def _asked(name: str, default: int, maximum: int) -> int:
+    """Return query argument `name` as a version number from 1 to `maximum`, or `default` if missing or invalid."""
+    text = request.args.get(name, "")
+    number = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else 0
+    return number if 1 <= number <= maximum else default

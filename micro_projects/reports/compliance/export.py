@@ -28,7 +28,10 @@ def build_sheets(scope: Scope, rows: Sequence[ComplianceRow], base_url: str, now
     title = _("%(place)s%(year)d年公开合规检查", place=get_place_name(scope.place), year=scope.year)
     note = _("数据截至%(at)s。", at=moment(now))
     project_columns = [(_("项目编号"), 19), (_("项目名称"), 30), (_("社区"), 14)]
-    steps, words = [_(step) for step in rules.STEPS], {True: _("是"), False: _("否"), None: _("尚待核查")}
+    steps, result_labels = (
+        [_(step) for step in rules.STEPS],
+        {True: _("是"), False: _("否"), None: _("尚待核查")},
+    )
     summary, details = [], []
     for row in rows:
         names = (row.code, row.title, get_place_name(scope.areas[row.place_id]))
@@ -36,7 +39,10 @@ def build_sheets(scope: Scope, rows: Sequence[ComplianceRow], base_url: str, now
         summary.append(Row([*names, row.exceptions, *links], highlighted=bool(row.exceptions)))
         for step, cell in zip(steps, row.cells, strict=True):
             if cell.checks:
-                results = [words[cell.checks[n].passed] if n in cell.checks else None for n in rules.CHECKS]
+                results = [
+                    result_labels[cell.checks[check].passed] if check in cell.checks else None
+                    for check in rules.CHECKS
+                ]
                 details.append(Row([*names, step, get_local_date(cell.at), *results], bool(cell.failures)))
     by_step = [(_("例外数"), 11), *((step, 17) for step in steps)]
     by_check = [(_("环节"), 16), (_("日期"), 11), *((_(labels[0]), 15) for labels in rules.CHECKS.values())]

@@ -48,7 +48,11 @@ def _is_intact(rows: Sequence[Any]) -> bool:
     first = rows[0]
     if f'"content":"sha256:{hashlib.sha256(first.manifest).hexdigest()}"'.encode() not in first.entry:
         return False
-    hashes = {p["name"]: p["hash"] for p in json.loads(first.manifest)["parts"] if p["name"] in MAIN_PARTS}
+    hashes = {
+        part["name"]: part["hash"]
+        for part in json.loads(first.manifest)["parts"]
+        if part["name"] in MAIN_PARTS
+    }
     return set(hashes) == {row.name for row in rows} and all(
         row.body is None or part_hash(row.salt or b"", row.body).hex() == hashes[row.name] for row in rows
     )

@@ -110,8 +110,8 @@ def _select_projects(scope: Scope) -> Select[*tuple[Any, ...]]:
 
 def _select_overdue(kind: str, subject_id: Any) -> Select[int]:
     """Return a subquery for the log entries that report a subject's missed deadlines."""
-    about = and_(LogEntry.subject_kind == kind, LogEntry.subject_id == subject_id)
-    return select(LogEntry.index).where(about, LogEntry.kind.endswith(".overdue"))
+    is_subject = and_(LogEntry.subject_kind == kind, LogEntry.subject_id == subject_id)
+    return select(LogEntry.index).where(is_subject, LogEntry.kind.endswith(".overdue"))
 
 
 def _select_proposals(scope: Scope) -> Select[int | None]:
@@ -192,13 +192,13 @@ def _load_disclosures(scope: Scope, verified: dict[str, Check]) -> Disclosures:
         .where(NoticeSubject.subject_id.in_(_select_proposals(scope)))
         .order_by(NoticeSubject.subject_id, NoticeSubject.notice_id)
     )
-    found: Disclosures = defaultdict(list)
+    disclosures: Disclosures = defaultdict(list)
     for notice_id, proposal_id, released_at, objection in db.session.execute(query):
         if notice_id in notices:
             kind, notice = notices[notice_id]
             url = f"/objections/{objection}" if objection else ""
-            found[proposal_id, kind].append(notice._replace(released_at=released_at, unanswered=url))
-    return found
+            disclosures[proposal_id, kind].append(notice._replace(released_at=released_at, unanswered=url))
+    return disclosures
 
 
 def _load_notices(scope: Scope, verified: dict[str, Check]) -> dict[int, tuple[str, Disclosure]]:

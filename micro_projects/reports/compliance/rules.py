@@ -102,7 +102,9 @@ def check_disclosure(
         "on_time": Check(on_time, first.url),
         "long_enough": find_worst([Check(_ran_long_enough(notice), notice.url) for notice in binding]),
         "posted": find_worst([Check(_was_posted(notice, now), notice.url) for notice in binding]),
-        "answered": find_worst([Check(not one.unanswered, one.unanswered or one.url) for one in notices]),
+        "answered": find_worst(
+            [Check(not notice.unanswered, notice.unanswered or notice.url) for notice in notices]
+        ),
         "verified": find_worst([notice.verified for notice in notices]),
     }
     return Cell(checks, first.url, first.published_at)

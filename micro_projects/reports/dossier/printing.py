@@ -41,7 +41,8 @@ def render_dossier(project: Project, now: datetime) -> bytes:
                 "status": "" if section.status == "complete" else _(rules.STATUSES[section.status][0]),
                 "lines": _describe_proposal(project) if key == "proposal" else [],
                 "records": [
-                    _describe_entry(e, parts[e.log_id, e.index], project.code) for e in section.entries
+                    _describe_entry(log_entry, parts[log_entry.log_id, log_entry.index], project.code)
+                    for log_entry in section.entries
                 ],
                 **_describe_photos(section.photos, images),
             }
@@ -63,7 +64,7 @@ def render_dossier(project: Project, now: datetime) -> bytes:
 def _describe_proposal(project: Project) -> list[list[str]]:
     """Return the proposal's final text as labelled lines, with redactions applied."""
     version = queries.find_final_text(project)
-    return [[_(one.label), one.value] for one in redact_version(version).shown()] if version else []
+    return [[_(field.label), field.value] for field in redact_version(version).shown()] if version else []
 
 
 def _describe_entry(entry: LogEntry, parts: dict[str, ContentPart], code: str) -> Data:

@@ -58,7 +58,9 @@ def load_sections(project: Project) -> dict[str, Section]:
         "other": bool(sections["other"].entries),
     }
     for key, section in sections.items():
-        if not present.get(key, any(e.kind.startswith(rules.CHAPTERS[key].main) for e in section.entries)):
+        if not present.get(
+            key, any(log_entry.kind.startswith(rules.CHAPTERS[key].main) for log_entry in section.entries)
+        ):
             section.status = rules.explain_absence(key, project.state, urgent=urgent, imported_at_state=stage)
         elif key in ("D1", "D2", "D3") and key not in photographed:
             section.status = "no_photo"
@@ -97,13 +99,13 @@ def _list_entries(project: Project, notices: Sequence[Notice]) -> Sequence[LogEn
         Objection.subject_id.is_(None),  # objections to the procedure are filed under the cycle
         LogEntry.sentence_facts.contains(Objection.code),
     )
-    about = or_(
+    condition = or_(
         and_(kind.in_(("project", "proposal")), subject.in_(ids)),
         and_(kind == "session", subject.in_(_select_sessions(project)), LogEntry.kind == "session.minutes"),
         and_(kind == "cycle", subject == project.cycle_id, objections.exists()),
         *(and_(LogEntry.log_id == notice.log_id, LogEntry.index == notice.log_index) for notice in notices),
     )
-    entries = db.session.scalars(select(LogEntry).where(about))
+    entries = db.session.scalars(select(LogEntry).where(condition))
     return sorted(entries, key=lambda entry: (entry.log_id, entry.index))
 
 

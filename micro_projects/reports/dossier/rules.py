@@ -85,7 +85,9 @@ STATUSES = {
 
 def choose_chapter(kind: str) -> str:
     """Return the key of the chapter for a kind of log entry."""
-    return next((key for key, one in CHAPTERS.items() if kind.startswith(one.main + one.also)), "other")
+    return next(
+        (key for key, chapter in CHAPTERS.items() if kind.startswith(chapter.main + chapter.also)), "other"
+    )
 
 
 def explain_absence(key: str, state: str, *, urgent: bool = False, imported_at_state: str = "") -> str:

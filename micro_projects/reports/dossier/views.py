@@ -67,7 +67,7 @@ def export_archive(code: str) -> Response:
     permit(actor, "reports.download_attachments", project.place_id, project.path)
     attachments = queries.list_attachments(project)
     return _send_archive(
-        project, [one for one in attachments if one.public or actor.holds(READERS, one.path)]
+        project, [file for file in attachments if file.public or actor.holds(READERS, file.path)]
     )
 
 

@@ -77,10 +77,10 @@ def extend(by: Actor, audit: Audit, ends: date, now: datetime) -> None:
     require_independent(by, audit.path)
     require(audit.state in queries.RUNNING, rules.NOT_RUNNING)
     require(rules.term_ok(ends, now.astimezone(ZONE).date()), rules.TERM_WRONG)
-    later = midnight(ends, ZONE, 1)
-    require(later > audit.ends_at, rules.ONLY_LONGER)
-    audit.ends_at = later
-    journal.write_audit_entry(by, "audit.extend", audit.ref, now, ends=later.isoformat())
+    new_end = midnight(ends, ZONE, 1)
+    require(new_end > audit.ends_at, rules.ONLY_LONGER)
+    audit.ends_at = new_end
+    journal.write_audit_entry(by, "audit.extend", audit.ref, now, ends=new_end.isoformat())
     disclosing.extended(audit, now)
 
 
@@ -92,8 +92,8 @@ def hear(by: Actor, audit: Audit, draft: str, now: datetime) -> None:
     permit(by, "audit.hear", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(draft.strip(), rules.SAYS_NOTHING)
-    left = len(queries.items(audit.id)) - len(queries.outcomes(queries.papers(audit.id)))
-    require(left == 0, rules.NEEDS_PAPER, left=left)
+    unchecked = len(queries.items(audit.id)) - len(queries.outcomes(queries.papers(audit.id)))
+    require(unchecked == 0, rules.NEEDS_PAPER, left=unchecked)
     audit.draft = draft
     audit.hear_until = places.due_after(now, rules.HEARING_DAYS)
     audit.reminded_at = None
@@ -117,9 +117,9 @@ def respond(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     office = require_found(queries.heard_as(by, audit), NOT_ALLOWED)
     permit(by, "audit.respond", office.place_id, office.path)
     require(audit.state == "hearing", rules.NO_DRAFT)
-    over = rules.heard(0, audit.hear_until, now)
-    require(not (over and _later_end(audit, now)), DAYS_OWED)
-    require(not over, rules.HEARING_OVER)
+    has_ended = rules.heard(0, audit.hear_until, now)
+    require(not (has_ended and _later_end(audit, now)), DAYS_OWED)
+    require(not has_ended, rules.HEARING_OVER)
     require(text.strip(), rules.SAYS_NOTHING)
     db.session.add(AuditResponse(audit_id=audit.id, by_id=by.id, at=now, text=text))
     db.session.flush()
@@ -135,15 +135,15 @@ def report(by: Actor, audit: Audit, text: str, now: datetime) -> None:
     permit(by, "audit.report", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(text.strip(), rules.SAYS_NOTHING)
-    said = queries.responses(audit.id)
+    responses = queries.responses(audit.id)
     AUDIT.target(audit.state, "report")
     if rules.of_several(audit.path):
         _require_time_over(audit, rules.HEARING_ALL, now)
-    elif not said:
+    elif not responses:
         _require_time_over(audit, rules.STILL_HEARING, now)
     audit.report, audit.reported_at = text, now
     journal.apply_transition(audit, AUDIT, "report", by=by, at=now)
-    disclosing.reported(audit, said, now)
+    disclosing.reported(audit, responses, now)
     notifications.to_audited(audit, notifications.REPORTED, now, by=by)
 
 
@@ -152,8 +152,8 @@ def _require_time_over(audit: Audit, refusal: Refusal, now: datetime) -> None:
     outage days that the scheduler has yet to add.
     """
     require(rules.heard(0, audit.hear_until, now), refusal, until=audit.hear_until)
-    later = _later_end(audit, now)
-    require(later is None, refusal, until=later)
+    new_end = _later_end(audit, now)
+    require(new_end is None, refusal, until=new_end)
 
 
 def _later_end(audit: Audit, now: datetime) -> datetime | None:
@@ -177,10 +177,10 @@ def end(by: Actor, audit: Audit, reason: str, now: datetime) -> None:
 def remind_heard(by: Actor, audit: Audit, now: datetime) -> None:
     """Notify the auditors that the hearing period is over, or extend it first if an outage took days from it."""
     permit(by, "audit.remind", audit.place_id, audit.path)
-    if later := _later_end(audit, now):
-        audit.hear_until = later
-        journal.write_audit_entry(by, "audit.extend_hearing", audit.ref, now, until=later.isoformat())
-        notifications.to_audited(audit, notifications.LONGER, now, by=by, until=later)
+    if new_end := _later_end(audit, now):
+        audit.hear_until = new_end
+        journal.write_audit_entry(by, "audit.extend_hearing", audit.ref, now, until=new_end.isoformat())
+        notifications.to_audited(audit, notifications.LONGER, now, by=by, until=new_end)
         return
     audit.reminded_at = now
     notifications.to_auditors(audit, notifications.HEARD, now)
@@ -193,4 +193,7 @@ def period(audit: Audit) -> tuple[datetime, datetime]:
 
 def require_independent(by: Actor, path: str) -> None:
     """Raise `Refused` if the actor also holds an operational role in the audited area."""
-    require(rules.independent(path, [(h.role, h.path) for h in by.bound_by]), rules.NOT_INDEPENDENT)
+    require(
+        rules.independent(path, [(holding.role, holding.path) for holding in by.bound_by]),
+        rules.NOT_INDEPENDENT,
+    )

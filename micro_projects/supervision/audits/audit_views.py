@@ -61,8 +61,8 @@ def new() -> Any:
 
 def _open_form() -> forms.Open:
     """Build the form for opening an audit, offering the areas that the current user audits."""
-    below = queries.places_below(desk_reading.audited(get_actor()))
-    return forms.Open(places=list(places.choices(below, get_place_name).items()))
+    areas = queries.places_below(desk_reading.audited(get_actor()))
+    return forms.Open(places=list(places.choices(areas, get_place_name).items()))
 
 
 def _new(form: forms.Open, refused: Refused | None = None, status: int = 200) -> Any:
@@ -121,45 +121,53 @@ KINDS = {
 }
 
 
-def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
+def _page(audit_row: Audit, *, form: Any = None, refused: Refused | None = None, status: int = 200) -> Any:
     """Return an audit's page with the forms the current user may use, and the HTTP status.
 
     `form` and `refused` redisplay a failed submission.
     """
-    who = get_actor_or_none()
-    audits_it = queries.audits(who, one)
-    heard = one.state == "hearing" and who is not None and queries.heard_as(who, one) is not None
-    names = OWN_FORMS[one.state] if audits_it else ()
-    in_time = heard and not rules.heard(0, one.hear_until, now())
-    just_over = one.state == "hearing" and rules.heard(0, one.hear_until, now()) and one.reminded_at is None
-    days_owed = just_over and making_up.is_owed(one.state_since, rules.HEARING_DAYS, now())
-    open_forms = [*names, *(("respond",) if in_time or (heard and days_owed) else ())]
-    found_here = queries.findings(one.id)
-    papers = queries.papers(one.id) if audits_it or one.report else []
-    if heard or audits_it:
-        record_version(one.draft or "")
+    actor = get_actor_or_none()
+    is_auditor = queries.audits(actor, audit_row)
+    is_auditee = (
+        audit_row.state == "hearing" and actor is not None and queries.heard_as(actor, audit_row) is not None
+    )
+    names = OWN_FORMS[audit_row.state] if is_auditor else ()
+    in_time = is_auditee and not rules.heard(0, audit_row.hear_until, now())
+    just_over = (
+        audit_row.state == "hearing"
+        and rules.heard(0, audit_row.hear_until, now())
+        and audit_row.reminded_at is None
+    )
+    days_owed = just_over and making_up.is_owed(audit_row.state_since, rules.HEARING_DAYS, now())
+    open_forms = [*names, *(("respond",) if in_time or (is_auditee and days_owed) else ())]
+    audit_findings = queries.findings(audit_row.id)
+    papers = queries.papers(audit_row.id) if is_auditor or audit_row.report else []
+    if is_auditee or is_auditor:
+        record_version(audit_row.draft or "")
     page = render_template(
         "supervision/audits/audit.html",
-        audit=one,
-        place=queries.place_of(one),
-        audits_it=audits_it,
-        stands_aside=one.state in queries.RUNNING
-        and not audits_it
-        and may(who, "audit.sample", one.place_id, one.path),
-        heard=heard,
+        audit=audit_row,
+        place=queries.place_of(audit_row),
+        audits_it=is_auditor,
+        stands_aside=audit_row.state in queries.RUNNING
+        and not is_auditor
+        and may(actor, "audit.sample", audit_row.place_id, audit_row.path),
+        heard=is_auditee,
         days_owed=days_owed,
-        forms={name: form if isinstance(form, KINDS[name]) else _blank(name, one) for name in open_forms},
-        looks=_looks(one, form, audits_it),
-        blank_look=_blank("look", one) if audits_it else None,
-        why_ended=queries.why_ended(one) if one.state == "ended" else "",
-        samples=queries.samples(one.id),
-        items=queries.items(one.id),
-        papers=papers if audits_it else [],
+        forms={
+            name: form if isinstance(form, KINDS[name]) else _blank(name, audit_row) for name in open_forms
+        },
+        looks=_looks(audit_row, form, is_auditor),
+        blank_look=_blank("look", audit_row) if is_auditor else None,
+        why_ended=queries.why_ended(audit_row) if audit_row.state == "ended" else "",
+        samples=queries.samples(audit_row.id),
+        items=queries.items(audit_row.id),
+        papers=papers if is_auditor else [],
         known=queries.outcomes(papers),
-        responses=queries.responses(one.id) if audits_it or heard or one.report else [],
-        findings=found_here,
-        follow_ups=queries.follow_ups(one.id) if found_here else [],
-        unmasked=queries.unmaskings(one.id),
+        responses=queries.responses(audit_row.id) if is_auditor or is_auditee or audit_row.report else [],
+        findings=audit_findings,
+        follow_ups=queries.follow_ups(audit_row.id) if audit_findings else [],
+        unmasked=queries.unmaskings(audit_row.id),
         populations=population_queries.POPULATIONS,
         most_exceptions=rules.most_exceptions,
         rules=rules,
@@ -169,7 +177,7 @@ def _page(one: Audit, *, form: Any = None, refused: Refused | None = None, statu
         finding_tones=FINDING_TONES,
         severities=SEVERITIES,
         extras={_name(form): format_refusal_lines(refused)},
-        offers=_offers(one) if "sample" in names else [],
+        offers=_offers(audit_row) if "sample" in names else [],
         today=now().astimezone(ZONE).date(),
         now=now(),
     )
@@ -183,52 +191,53 @@ def _name(form: Any) -> str:
     return next((name for name, kind in KINDS.items() if type(form) is kind), "page")
 
 
-def _offers(one: Audit) -> list[tuple[str, int, int]]:
+def _offers(audit_row: Audit) -> list[tuple[str, int, int]]:
     """Return (kind, population size, suggested sample size) for each non-empty population in the audit's scope."""
-    counted = population_queries.counts(one.path, *actions.period(one))
-    return [(what, n, rules.offered_size(n)) for what, n in counted if n]
+    sizes = population_queries.counts(audit_row.path, *actions.period(audit_row))
+    return [(kind, size, rules.offered_size(size)) for kind, size in sizes if size]
 
 
-def _blank(name: str, one: Audit) -> Any:
+def _blank(name: str, audit_row: Audit) -> Any:
     """Build the unsubmitted audit form `name`, prefilled with the draft report."""
-    return KINDS[name](formdata=None, data={"report": one.draft, "draft": one.draft})
+    return KINDS[name](formdata=None, data={"report": audit_row.draft, "draft": audit_row.draft})
 
 
-def _looks(one: Audit, form: Any, audits_it: bool) -> dict[str, Any]:
+def _looks(audit_row: Audit, form: Any, is_auditor: bool) -> dict[str, Any]:
     """Return the forms for scheduling and recording follow-up checks of an audit's findings, by name, reusing the
-    submitted `form`. Empty unless the user is its auditor (`audits_it`).
+    submitted `form`. Empty unless the user is its auditor (`is_auditor`).
     """
-    if not audits_it:
+    if not is_auditor:
         return {}
     return {
-        name: form if isinstance(form, KINDS[name]) else _blank(name, one) for name in ("follow_up", "look")
+        name: form if isinstance(form, KINDS[name]) else _blank(name, audit_row)
+        for name in ("follow_up", "look")
     }
 
 
-def _done(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
-    """Process a form by running `work` on the audit, previewing anything it publishes, then redirect to the audit."""
-    one = queries.audit(code)
+def _done(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
+    """Process a form by running `action` on the audit, previewing anything it publishes, then redirect to the audit."""
+    audit_row = queries.audit(code)
     return handle_form(
         form,
-        lambda at: work(one, at),
+        lambda at: action(audit_row, at),
         lambda refused: _page(queries.audit(code), form=form, refused=refused),
         url_for("audits.audit", code=code),
         within=publish,
     )
 
 
-def _of_draft(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> Any:
-    """Process a form by running `work` on the audit with this code and redirect to it.
+def _of_draft(code: str, form: Any, action: Callable[[Audit, datetime], Any]) -> Any:
+    """Process a form by running `action` on the audit with this code and redirect to it.
 
     Rejects the submission if the draft report changed after the page was shown.
     """
 
-    def do(one: Audit, at: datetime) -> None:
+    def run_if_unchanged(audit_row: Audit, at: datetime) -> None:
         """Run `work` if the draft report is unchanged."""
-        require_unchanged(one.draft or "")
-        work(one, at)
+        require_unchanged(audit_row.draft or "")
+        action(audit_row, at)
 
-    return _done(code, form, do)
+    return _done(code, form, run_if_unchanged)
 
 
 @bp.post("/audits/<code>/extend")
@@ -236,22 +245,22 @@ def _of_draft(code: str, form: Any, work: Callable[[Audit, datetime], Any]) -> A
 def extend(code: str) -> Any:
     """Process the form that extends an audit's term."""
     form = forms.Extend()
-    return _done(code, form, lambda one, at: actions.extend(get_actor(), one, form.ends.data, at))
+    return _done(code, form, lambda audit_row, at: actions.extend(get_actor(), audit_row, form.ends.data, at))
 
 
 @bp.post("/audits/<code>/samples")
 @allow("audit.sample")
 def draw(code: str) -> Any:
     """Draw a random sample for an audit. There is no preview, so nobody can see a sample and then abandon it."""
-    form, one = forms.Sample(), queries.audit(code)
+    form, audit_row = forms.Sample(), queries.audit(code)
     return handle_form(
         form,
-        lambda at, things: sample_actions.sample(
-            get_actor(), one, form.what.data, form.size.data, at, things
+        lambda at, population: sample_actions.sample(
+            get_actor(), audit_row, form.what.data, form.size.data, at, population
         ),
         lambda refused: _page(queries.audit(code), form=form, refused=refused),
         url_for("audits.audit", code=code),
-        ahead=lambda: sample_actions.population(get_actor(), one, form.what.data),
+        ahead=lambda: sample_actions.population(get_actor(), audit_row, form.what.data),
     )
 
 
@@ -260,14 +269,14 @@ def draw(code: str) -> Any:
 def hear(code: str) -> Any:
     """Process the form that sends the draft report for comment."""
     form = forms.Hear()
-    return _done(code, form, lambda one, at: actions.hear(get_actor(), one, form.draft.data, at))
+    return _done(code, form, lambda audit_row, at: actions.hear(get_actor(), audit_row, form.draft.data, at))
 
 
 @bp.post("/audits/<code>/resume")
 @allow("audit.resume")
 def resume(code: str) -> Any:
     """Withdraw the audit's draft report and reopen the audit."""
-    return _of_draft(code, None, lambda one, at: actions.resume(get_actor(), one, at))
+    return _of_draft(code, None, lambda audit_row, at: actions.resume(get_actor(), audit_row, at))
 
 
 @bp.post("/audits/<code>/respond")
@@ -275,7 +284,9 @@ def resume(code: str) -> Any:
 def respond(code: str) -> Any:
     """Process an audited staff member's response to the draft report."""
     form = forms.Respond()
-    return _of_draft(code, form, lambda one, at: actions.respond(get_actor(), one, form.text.data, at))
+    return _of_draft(
+        code, form, lambda audit_row, at: actions.respond(get_actor(), audit_row, form.text.data, at)
+    )
 
 
 @bp.post("/audits/<code>/report")
@@ -283,7 +294,9 @@ def respond(code: str) -> Any:
 def report(code: str) -> Any:
     """Process the form that publishes the audit report."""
     form = forms.Report()
-    return _of_draft(code, form, lambda one, at: actions.report(get_actor(), one, form.report.data, at))
+    return _of_draft(
+        code, form, lambda audit_row, at: actions.report(get_actor(), audit_row, form.report.data, at)
+    )
 
 
 @bp.post("/audits/<code>/end")
@@ -291,7 +304,7 @@ def report(code: str) -> Any:
 def end(code: str) -> Any:
     """Process the form that ends an audit without a report."""
     form = forms.End()
-    return _done(code, form, lambda one, at: actions.end(get_actor(), one, form.reason.data, at))
+    return _done(code, form, lambda audit_row, at: actions.end(get_actor(), audit_row, form.reason.data, at))
 
 
 @bp.post("/audits/<code>/follow-ups/<finding>")
@@ -300,13 +313,13 @@ def set_follow_up(code: str, finding: str) -> Any:
     """Process the form that schedules a follow-up check of a closed finding."""
     form = forms.SetFollowUp()
 
-    def work(one: Audit, at: datetime) -> None:
+    def schedule_follow_up(audit_row: Audit, at: datetime) -> None:
         """Schedule the follow-up check for the submitted date."""
         follow_up_actions.set_follow_up(
-            get_actor(), one, queries.finding_of(one.id, finding), form.due.data, at
+            get_actor(), audit_row, queries.finding_of(audit_row.id, finding), form.due.data, at
         )
 
-    return _done(code, form, work)
+    return _done(code, form, schedule_follow_up)
 
 
 @bp.post("/audits/<code>/looks/<int:look>")
@@ -315,11 +328,18 @@ def look(code: str, look: int) -> Any:
     """Process the form that records the result of a follow-up check."""
     form = forms.Look()
 
-    def work(one: Audit, at: datetime) -> None:
+    def record_result(audit_row: Audit, at: datetime) -> None:
         """Record the submitted result. Raises `Refused` (404) if the follow-up is not this audit's."""
-        row = next((f for f in queries.follow_ups(one.id) if f.id == look), None)
+        row = next(
+            (follow_up for follow_up in queries.follow_ups(audit_row.id) if follow_up.id == look), None
+        )
         follow_up_actions.follow_up(
-            get_actor(), one, require_found(row, rules.NO_FINDING), form.outcome.data, form.text.data, at
+            get_actor(),
+            audit_row,
+            require_found(row, rules.NO_FINDING),
+            form.outcome.data,
+            form.text.data,
+            at,
         )
 
-    return _done(code, form, work)
+    return _done(code, form, record_result)

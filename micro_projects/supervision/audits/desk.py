@@ -33,23 +33,23 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     audited staff.
     """
     items = [DeskItem(LOOK, "audits.desk", {})] if "auditor" in actor.roles else []
-    audits_in = actor.paths("auditor")
+    audited_paths = actor.paths("auditor")
     if not actor.paths("auditor", *HEARD_ARE):
         return items
-    for audit, answers, asked in db.session.execute(*_running(actor, now)):
-        facts, where = {"code": audit.code, "title": audit.title}, {"code": audit.code}
+    for audit, answers, must_respond in db.session.execute(*_running(actor, now)):
+        facts, url_args = {"code": audit.code, "title": audit.title}, {"code": audit.code}
         if queries.audits(actor, audit):
             enough = 0 if rules.of_several(audit.path) else answers
             waits = audit.state == "hearing" and not rules.heard(enough, audit.hear_until, now)
             until = audit.hear_until if waits else audit.ends_at
-            what = WAITS if waits else RUNS if audit.state == "open" else REPORT
-            items.append(DeskItem(what, "audits.audit", where, until, facts, waits=waits))
-        elif asked:
-            items.append(DeskItem(HEARD, "audits.audit", where, audit.hear_until, facts))
-    if audits_in:
-        handled = tuple(sorted({one.path for one in actor.bound_by if one.role in rules.HANDLES}))
+            label = WAITS if waits else RUNS if audit.state == "open" else REPORT
+            items.append(DeskItem(label, "audits.audit", url_args, until, facts, waits=waits))
+        elif must_respond:
+            items.append(DeskItem(HEARD, "audits.audit", url_args, audit.hear_until, facts))
+    if audited_paths:
+        handled = tuple(sorted({holding.path for holding in actor.bound_by if holding.role in rules.HANDLES}))
         today = now.astimezone(ZONE).date()
-        for code, number in db.session.execute(*_to_look_again(audits_in, today, handled=handled)):
+        for code, number in db.session.execute(*_to_look_again(audited_paths, today, handled=handled)):
             items.append(DeskItem(AGAIN, "audits.audit", {"code": code}, None, {"code": code, "n": number}))
     return items
 
@@ -80,14 +80,14 @@ def _running(actor: Actor, now: datetime) -> Select[Audit, int, bool]:
     answers = select(func.count()).where(
         AuditResponse.audit_id == Audit.id, AuditResponse.at >= Audit.state_since
     )
-    own = answers.where(AuditResponse.by_id == actor.person_id).scalar_subquery()
+    own_answers = answers.where(AuditResponse.by_id == actor.person_id).scalar_subquery()
     audits = Audit.state.in_(("open", "hearing")) & in_or_below(SubjectRow.path, actor.paths("auditor"))
-    asked = (Audit.state == "hearing") & (Audit.hear_until > now) & (own == 0)
-    asked &= overlapping(SubjectRow.path, actor.paths(*HEARD_ARE))
+    must_respond = (Audit.state == "hearing") & (Audit.hear_until > now) & (own_answers == 0)
+    must_respond &= overlapping(SubjectRow.path, actor.paths(*HEARD_ARE))
     return (
-        select(Audit, answers.scalar_subquery(), asked.label("asked"))
+        select(Audit, answers.scalar_subquery(), must_respond.label("asked"))
         .join(SubjectRow, SubjectRow.id == Audit.id)
-        .where(audits | asked)
+        .where(audits | must_respond)
         .order_by(Audit.id.desc())
         .limit(MOST)
     )

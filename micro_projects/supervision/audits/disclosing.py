@@ -30,7 +30,7 @@ RELAPSED = N_("审计%(code)s对发现事项%(finding)s做了后续检查：问�
 
 def opened(audit: Audit, place: Place, now: datetime) -> None:
     """Publish a new audit's scope, term, questions and sampling commitment."""
-    words = build_message(
+    message = build_message(
         OPENED,
         code=audit.code,
         title=audit.title,
@@ -46,7 +46,7 @@ def opened(audit: Audit, place: Place, now: datetime) -> None:
         "title": audit.title,
         "until": audit.until_on.isoformat(),
     }
-    _disclose(audit, "audit.opened", words, now, facts, {"questions": audit.questions})
+    _disclose(audit, "audit.opened", message, now, facts, {"questions": audit.questions})
 
 
 def _commitment(audit: Audit) -> str | None:
@@ -56,13 +56,13 @@ def _commitment(audit: Audit) -> str | None:
 
 def extended(audit: Audit, now: datetime) -> None:
     """Publish an audit's new end date."""
-    words = build_message(EXTENDED, code=audit.code, ends=audit.ends_at)
-    _disclose(audit, "audit.extended", words, now, {"ends_at": audit.ends_at.isoformat()})
+    message = build_message(EXTENDED, code=audit.code, ends=audit.ends_at)
+    _disclose(audit, "audit.extended", message, now, {"ends_at": audit.ends_at.isoformat()})
 
 
 def sampled(audit: Audit, sample: AuditSample, now: datetime) -> None:
     """Publish a sample's size, population size and digest, but not the items drawn."""
-    words = build_message(
+    message = build_message(
         SAMPLED, code=audit.code, number=sample.number, population=sample.population, size=sample.size
     )
     facts = {
@@ -73,37 +73,40 @@ def sampled(audit: Audit, sample: AuditSample, now: datetime) -> None:
         "size": sample.size,
         "what": sample.what,
     }
-    _disclose(audit, "audit.sampled", words, now, facts)
+    _disclose(audit, "audit.sampled", message, now, facts)
 
 
 def reported(audit: Audit, said: Sequence[queries.Said], now: datetime) -> None:
     """Publish the audit report with its findings, samples, sampling secret and the responses `said`."""
-    found = queries.findings(audit.id)
+    findings = queries.findings(audit.id)
     outcomes = queries.outcomes(queries.papers(audit.id))
     # Count an item drawn twice once. URL and code are both needed: a project shares its URL with its
     # contracts and its code with its proposal.
-    known = {(i.sample, i.rank): (i.url, i.code) for i in queries.items(audit.id)}
-    seen = {known[key] for key in outcomes}
-    exceptions = {known[key] for key, outcome in outcomes.items() if outcome == "exception"}
+    items_by_key = {(item.sample, item.rank): (item.url, item.code) for item in queries.items(audit.id)}
+    examined = {items_by_key[key] for key in outcomes}
+    exceptions = {items_by_key[key] for key, outcome in outcomes.items() if outcome == "exception"}
     unmasked = queries.unmaskings(audit.id)
-    words = build_message(
+    message = build_message(
         REPORTED,
         code=audit.code,
         title=audit.title,
-        items=len(seen),
+        items=len(examined),
         exceptions=len(exceptions),
-        findings=len(found),
+        findings=len(findings),
         unmasked=unmasked,
     )
     facts = {
-        "findings": [{"finding": f.code, "severity": f.severity, "state": f.state} for f in found],
+        "findings": [
+            {"finding": finding.code, "severity": finding.severity, "state": finding.state}
+            for finding in findings
+        ],
         "samples": _samples(audit, outcomes),
         "secret": audit.secret.hex() if audit.secret else None,
         "unmasked": unmasked,
     }
     texts = {"report": audit.report or ""}
-    texts |= {f"response-{n}": one.response.text for n, one in enumerate(said, 1)}
-    _disclose(audit, "audit.reported", words, now, facts, texts)
+    texts |= {f"response-{number}": response.response.text for number, response in enumerate(said, 1)}
+    _disclose(audit, "audit.reported", message, now, facts, texts)
 
 
 def _samples(audit: Audit, outcomes: dict[tuple[int, int], str]) -> list[Any]:
@@ -111,42 +114,42 @@ def _samples(audit: Audit, outcomes: dict[tuple[int, int], str]) -> list[Any]:
     items = queries.items(audit.id)
     return [
         {
-            "codes": canonical.load(s.codes.encode()),
+            "codes": canonical.load(sample.codes.encode()),
             "drawn": [
-                {"code": i.code, "outcome": outcomes.get((s.number, i.rank))}
-                for i in items
-                if i.sample == s.number
+                {"code": item.code, "outcome": outcomes.get((sample.number, item.rank))}
+                for item in items
+                if item.sample == sample.number
             ],
-            "log_root": s.log_root.hex(),
-            "log_size": s.log_size,
-            "number": s.number,
-            "population": s.population_hash.hex(),
-            "salt": s.salt.hex(),
-            "seed": s.seed.hex(),
-            "what": s.what,
+            "log_root": sample.log_root.hex(),
+            "log_size": sample.log_size,
+            "number": sample.number,
+            "population": sample.population_hash.hex(),
+            "salt": sample.salt.hex(),
+            "seed": sample.seed.hex(),
+            "what": sample.what,
         }
-        for s in queries.samples(audit.id)
+        for sample in queries.samples(audit.id)
     ]
 
 
 def ended(audit: Audit, reason: str, now: datetime) -> None:
     """Publish that an audit ended without a report, with the reason and the unmasking count."""
     unmasked = queries.unmaskings(audit.id)
-    words = build_message(ENDED, code=audit.code, title=audit.title, unmasked=unmasked)
-    _disclose(audit, "audit.ended", words, now, {"unmasked": unmasked}, {"reason": reason})
+    message = build_message(ENDED, code=audit.code, title=audit.title, unmasked=unmasked)
+    _disclose(audit, "audit.ended", message, now, {"unmasked": unmasked}, {"reason": reason})
 
 
 def followed_up(audit: Audit, finding: Finding, outcome: str, text: str, now: datetime) -> None:
     """Publish the result of a follow-up check on a finding."""
-    words = build_message(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
+    message = build_message(KEPT if outcome == "kept" else RELAPSED, code=audit.code, finding=finding.code)
     facts = {"finding": finding.code, "outcome": outcome}
-    _disclose(audit, "audit.followed_up", words, now, facts, {"words": text})
+    _disclose(audit, "audit.followed_up", message, now, facts, {"words": text})
 
 
 def _disclose(
     audit: Audit,
     kind: str,
-    words: Sentence,
+    message: Sentence,
     now: datetime,
     facts: dict[str, Any],
     texts: dict[str, str] | None = None,
@@ -155,7 +158,7 @@ def _disclose(
     disclose_about(
         audit,
         kind,
-        words,
+        message,
         at=now,
         facts={"audit": audit.code, **facts},
         # Free text goes in separate parts so that names in it can be redacted.

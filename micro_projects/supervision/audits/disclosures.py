@@ -30,6 +30,6 @@ KINDS = (
 
 CODES = {
     "audit.outcome": OUTCOMES | KEPT,
-    "audit.what": {what: of.name for what, of in POPULATIONS.items()},
+    "audit.what": {kind: population.name for kind, population in POPULATIONS.items()},
 }
 """Labels for the codes in these entries' facts, by fact key (`kernel.disclosure.Codes`)."""

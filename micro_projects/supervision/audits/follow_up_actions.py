@@ -36,7 +36,7 @@ def set_follow_up(by: Actor, audit: Audit, finding: Finding, due: date, now: dat
     require_independent(by, audit.path)
     require(finding.state == "closed", rules.OPEN_ITEM)
     require(due > now.astimezone(ZONE).date(), rules.FOLLOW_DATE)
-    waiting = {one.finding_id for one in queries.follow_ups(audit.id) if one.done_at is None}
+    waiting = {existing.finding_id for existing in queries.follow_ups(audit.id) if existing.done_at is None}
     require(finding.id not in waiting, rules.FOLLOW_SET)
     row = FollowUp(
         finding_id=finding.id,

@@ -61,7 +61,7 @@ class Sample(Form):
     what = RadioField(
         _l("抽样类别"),
         [require_choice()],
-        choices=[SelectChoice(key, _l(of.name)) for key, of in POPULATIONS.items()],
+        choices=[SelectChoice(key, _l(population.name)) for key, population in POPULATIONS.items()],
     )
     size = IntegerField(
         _l("抽样数量"),
@@ -84,7 +84,7 @@ class ItemPaper(Paper):
     outcome = RadioField(
         _l("结论"),
         [require_choice()],
-        choices=[SelectChoice(key, _l(word)) for key, word in rules.OUTCOMES.items()],
+        choices=[SelectChoice(key, _l(label)) for key, label in rules.OUTCOMES.items()],
     )
 
 
@@ -138,7 +138,7 @@ class Look(Form):
     outcome = RadioField(
         _l("后续检查的结果"),
         [require_choice()],
-        choices=[SelectChoice(key, _l(word)) for key, word in rules.KEPT.items()],
+        choices=[SelectChoice(key, _l(label)) for key, label in rules.KEPT.items()],
     )
     text = TextAreaField(
         _l("看到的情况"), [required(), at_most(3000), reject_personal_numbers], description=_l("会公开。")
@@ -159,7 +159,7 @@ class Filter(Form):
         _l("哪一类"),
         [at_most(40)],
         validate_choice=False,
-        choices=lambda: [("", _("全部")), *((k, _(v)) for k, v in acts.TOPICS.items())],
+        choices=lambda: [("", _("全部")), *((prefix, _(label)) for prefix, label in acts.TOPICS.items())],
     )
     code = StringField(
         _l("编号"), [at_most(60)], description=_l("提案、项目、年度编号的开头"), filters=[capitals]

@@ -29,15 +29,17 @@ from micro_projects.web import hookspecs as web_hooks
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """Return the title and URL of each audit, by id."""
     rows = db.session.scalars(select(Audit).where(Audit.id.in_(ids)))
-    return {a.id: Described(_("审计%(code)s", code=a.code), f"/audits/{a.code}") for a in rows}
+    return {
+        audit.id: Described(_("审计%(code)s", code=audit.code), f"/audits/{audit.code}") for audit in rows
+    }
 
 
 def covers(by: Actor, path: str, now: datetime) -> bool:
     """Return whether the actor is an independent auditor with a running audit covering the area, and so may see
     non-public content.
     """
-    apart = rules.independent(path, [(h.role, h.path) for h in by.bound_by])
-    return apart and queries.covering(by, path, now) is not None
+    is_independent = rules.independent(path, [(holding.role, holding.path) for holding in by.bound_by])
+    return is_independent and queries.covering(by, path, now) is not None
 
 
 def begins_at(who: Actor) -> str:

@@ -30,8 +30,8 @@ def remind_heard(due: Due, now: datetime) -> None:
 
 def looks(now: datetime) -> Iterator[Due]:
     """Yield a scheduled job item for each follow-up check of an audit finding that is due and has had no reminder."""
-    for look in queries.looks_due(now.astimezone(ZONE).date()):
-        yield Due(str(look.id), midnight(look.due_on, ZONE))
+    for follow_up in queries.looks_due(now.astimezone(ZONE).date()):
+        yield Due(str(follow_up.id), midnight(follow_up.due_on, ZONE))
 
 
 def remind_look(due: Due, now: datetime) -> None:

@@ -33,8 +33,8 @@ def to_audited(audit: Audit, msgid: str, now: datetime, *, by: Actor, **facts: A
 
 def to_auditors(audit: Audit, msgid: str, now: datetime) -> None:
     """Notify the area's current auditors who are independent of it."""
-    auditors = {h.person_id for h in holders(audit.path, now, ("auditor",))}
-    people = {one for one in auditors if queries.audits(actor(one, now), audit)}
+    auditors = {holder.person_id for holder in holders(audit.path, now, ("auditor",))}
+    people = {person_id for person_id in auditors if queries.audits(actor(person_id, now), audit)}
     send_notification(people, build_message(msgid, code=audit.code), url(audit), now)
 
 

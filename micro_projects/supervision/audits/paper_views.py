@@ -37,21 +37,29 @@ def _paper_form() -> forms.Paper:
     return forms.ItemPaper() if _item() else forms.Paper()
 
 
-def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
+def _paper(audit: Audit, form: forms.Paper, refused: Refused | None = None) -> str:
     """Render the working paper form with the item's earlier papers.
 
     Raises `Refused` (404) for a non-auditor or an unknown item.
     """
-    require_found(one if queries.audits(get_actor(), one) else None, rules.NOT_IN_SCOPE)
-    asked = _item()
-    drawn = [i for i in queries.items(one.id, asked[0]) if i.rank == asked[1]] if asked else []
-    item = require_found(drawn[0] if drawn else None, rules.NO_SAMPLE) if asked else None
+    require_found(audit if queries.audits(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
+    item_key = _item()
+    drawn = (
+        [sampled for sampled in queries.items(audit.id, item_key[0]) if sampled.rank == item_key[1]]
+        if item_key
+        else []
+    )
+    item = require_found(drawn[0] if drawn else None, rules.NO_SAMPLE) if item_key else None
     if item and request.method != "POST":
         form.title.data = item.title if item.title == item.code else f"{item.code} {item.title}"
-    earlier = [p for p in queries.papers(one.id) if asked and (p.sample, p.rank) == asked]
+    earlier = [
+        earlier_paper
+        for earlier_paper in queries.papers(audit.id)
+        if item_key and (earlier_paper.sample, earlier_paper.rank) == item_key
+    ]
     return render_template(
         "supervision/audits/paper.html",
-        audit=one,
+        audit=audit,
         form=form,
         item=item,
         earlier=earlier,
@@ -65,12 +73,12 @@ def _paper(one: Audit, form: forms.Paper, refused: Refused | None = None) -> str
 def write_paper(code: str) -> Any:
     """Save a submitted working paper and redirect to the audit."""
     form = _paper_form()
-    one = queries.audit(code)
+    audit = queries.audit(code)
     return handle_form(
         form,
         lambda at: sample_actions.write_paper(
             get_actor(),
-            one,
+            audit,
             form.title.data,
             form.text.data,
             at,
@@ -88,16 +96,16 @@ def write_paper(code: str) -> Any:
 @allow("audit.read")
 def papers(code: str) -> Any:
     """Show all of an audit's working papers to an auditor, for printing."""
-    one = queries.audit(code)
-    require_found(one if queries.audits(get_actor(), one) else None, rules.NOT_IN_SCOPE)
-    written = queries.papers(one.id)
+    audit = queries.audit(code)
+    require_found(audit if queries.audits(get_actor(), audit) else None, rules.NOT_IN_SCOPE)
+    working_papers = queries.papers(audit.id)
     return render_template(
         "supervision/audits/papers.html",
-        audit=one,
-        papers=written,
-        attached=files.by_ids(paper.file_id for paper in written),
+        audit=audit,
+        papers=working_papers,
+        attached=files.by_ids(paper.file_id for paper in working_papers),
         reader=get_actor().id,
-        in_term=queries.covering(get_actor(), one.path, now()) is not None,
-        items=queries.items(one.id),
+        in_term=queries.covering(get_actor(), audit.path, now()) is not None,
+        items=queries.items(audit.id),
         rules=rules,
     )

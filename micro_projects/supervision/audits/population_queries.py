@@ -121,30 +121,32 @@ def counts(path: str, since: datetime, until: datetime) -> list[tuple[str, int]]
     """Return (kind, number of items) for each kind of record that an audit can sample, such as proposals or
     payments, in an area and period.
     """
-    each = [
-        select(literal(what), func.count()).select_from(_within(of, path, since, until).subquery())
-        for what, of in POPULATIONS.items()
+    branches = [
+        select(literal(kind), func.count()).select_from(_within(population, path, since, until).subquery())
+        for kind, population in POPULATIONS.items()
     ]
-    found = {row[0]: row[1] for row in db.session.execute(union_all(*each))}
-    return [(what, found[what]) for what in POPULATIONS]
+    sizes = {row[0]: row[1] for row in db.session.execute(union_all(*branches))}
+    return [(kind, sizes[kind]) for kind in POPULATIONS]
 
 
-def _within(of: Population, path: str, since: datetime, until: datetime) -> Any:
+def _within(population: Population, path: str, since: datetime, until: datetime) -> Any:
     """Return the query for one kind of record that an audit can sample, restricted to an area and the period
     [`since`, `until`).
     """
-    return of.query.where(of.where.startswith(path, autoescape=True), of.when >= since, of.when < until)
+    return population.query.where(
+        population.where.startswith(path, autoescape=True), population.when >= since, population.when < until
+    )
 
 
 def things(what: str, path: str, since: datetime, until: datetime) -> list[Thing]:
     """Return all records of kind `what` (such as proposals or payments) that an audit can sample in an area and
     period, sorted by unique code.
     """
-    of = POPULATIONS[what]
-    rows = db.session.execute(_within(of, path, since, until))
-    found, seen = [], Counter[str]()
-    for thing in map(of.thing, rows):
-        seen[thing.code] += 1  # two contracts of a project may share a number
-        again = seen[thing.code]
-        found.append(thing if again == 1 else replace(thing, code=f"{thing.code}#{again}"))
-    return sorted(found, key=lambda thing: thing.code)
+    population = POPULATIONS[what]
+    rows = db.session.execute(_within(population, path, since, until))
+    items, code_counts = [], Counter[str]()
+    for item in map(population.thing, rows):
+        code_counts[item.code] += 1  # two contracts of a project may share a number
+        occurrence = code_counts[item.code]
+        items.append(item if occurrence == 1 else replace(item, code=f"{item.code}#{occurrence}"))
+    return sorted(items, key=lambda item: item.code)

@@ -51,12 +51,12 @@ def place_of(audit: Audit) -> Place:
 def next_number(place_id: int, year: int) -> int:
     """Return the sequence number of the area's next audit in the year."""
     prefix = select(func.count()).select_from(SubjectRow)
-    mine = prefix.where(
+    query = prefix.where(
         SubjectRow.kind == "audit",
         SubjectRow.place_id == place_id,
         SubjectRow.code.contains(f"-A{year}-", autoescape=True),
     )
-    return (db.session.scalar(mine) or 0) + 1
+    return (db.session.scalar(query) or 0) + 1
 
 
 def covering(by: Actor, path: str, now: datetime) -> Audit | None:
@@ -67,9 +67,9 @@ def covering(by: Actor, path: str, now: datetime) -> Audit | None:
         .where(Audit.state.in_(RUNNING), Audit.ends_at > now)
         .order_by(Audit.id.desc())
     )
-    for one in db.session.scalars(query):
-        if path.startswith(one.path) and by.holds(frozenset({"auditor"}), one.path):
-            return one
+    for candidate in db.session.scalars(query):
+        if path.startswith(candidate.path) and by.holds(frozenset({"auditor"}), candidate.path):
+            return candidate
     return None
 
 
@@ -106,15 +106,15 @@ def audited(audit: Audit, today: date) -> set[int]:
     """Return the person ids of the staff entitled to comment on the audit's draft report: those in its area and in
     the areas above and below.
     """
-    there = select(Place.id).where(overlapping(Place.path, [audit.path]))
-    query = select(RoleHolding.person_id).where(RoleHolding.place_id.in_(there), in_force(today))
+    place_ids = select(Place.id).where(overlapping(Place.path, [audit.path]))
+    query = select(RoleHolding.person_id).where(RoleHolding.place_id.in_(place_ids), in_force(today))
     return set(db.session.scalars(query.where(RoleHolding.role.in_(rules.HEARD_ARE))))
 
 
 def heard_as(by: Actor, audit: Audit) -> Holding | None:
     """Return the role holding that makes the actor one of the audited staff, or None."""
-    offices = (h for h in by.holdings if h.role in rules.HEARD_ARE)
-    return next((h for h in offices if rules.overlap(audit.path, h.path)), None)
+    offices = (holding for holding in by.holdings if holding.role in rules.HEARD_ARE)
+    return next((holding for holding in offices if rules.overlap(audit.path, holding.path)), None)
 
 
 def audits(by: Actor | None, audit: Audit) -> bool:
@@ -220,8 +220,10 @@ def unmaskings(audit_id: int) -> int:
 
 def why_ended(audit: Audit) -> str:
     """Return the published reason for ending an audit; empty if there is none or it is redacted."""
-    entry = next((one for one in log.entries_of(audit.ref) if one.kind == "audit.ended"), None)
-    reason = next((one.body for one in log.parts(entry) if one.name == "reason"), None) if entry else None
+    entry = next(
+        (log_entry for log_entry in log.entries_of(audit.ref) if log_entry.kind == "audit.ended"), None
+    )
+    reason = next((part.body for part in log.parts(entry) if part.name == "reason"), None) if entry else None
     return reason.decode() if reason else ""
 
 

@@ -123,10 +123,10 @@ def offered_size(population: int) -> int:
     hypergeometric).
     """
     good = population - max(1, -(-population * TOLERABLE // 100))
-    chance, of = 1, 1  # the probability of no exception so far, as a fraction
+    numerator, denominator = 1, 1  # the probability of no exception so far, as a fraction
     for size in range(1, population):
-        chance, of = chance * max(0, good - size + 1), of * (population - size + 1)
-        if chance * 100 <= of * (100 - CONFIDENCE):
+        numerator, denominator = numerator * max(0, good - size + 1), denominator * (population - size + 1)
+        if numerator * 100 <= denominator * (100 - CONFIDENCE):
             return size
     return population
 

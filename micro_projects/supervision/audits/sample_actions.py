@@ -40,44 +40,44 @@ def sample(
     permit(by, "audit.sample", audit.place_id, audit.path)
     require_independent(by, audit.path)
     require(audit.state == "open", rules.NOT_RUNNING)
-    things = population(by, audit, what) if ahead is None else ahead
-    require(things, rules.EMPTY_POPULATION)
-    require(0 < size <= len(things), rules.SAMPLE_SIZE, most=len(things))
+    items = population(by, audit, what) if ahead is None else ahead
+    require(items, rules.EMPTY_POPULATION)
+    require(0 < size <= len(items), rules.SAMPLE_SIZE, most=len(items))
     number = len(queries.samples(audit.id)) + 1
     log = current_log()
     if audit.secret is None:  # opened by an older release; the hash is published with this sample
         audit.secret = secret_of(audit.code)
         db.session.flush()
     log_root = root(log)
-    drawn = lot.draw([thing.code for thing in things], rules.drawn_with(audit.secret, log_root), str(number))
-    chosen, salt = drawn.order[:size], os.urandom(32)
+    draw = lot.draw([item.code for item in items], rules.drawn_with(audit.secret, log_root), str(number))
+    chosen, salt = draw.order[:size], os.urandom(32)
     row = AuditSample(
         audit_id=audit.id,
         number=number,
         what=what,
-        population=len(things),
+        population=len(items),
         size=size,
-        population_hash=drawn.population_hash,
+        population_hash=draw.population_hash,
         log_root=log_root,
         log_size=log.size,
-        seed=drawn.seed,
+        seed=draw.seed,
         salt=salt,
-        digest=rules.sample_digest(salt, drawn.population_hash, drawn.seed, chosen),
-        codes=canonical.dump([thing.code for thing in things]).decode(),
+        digest=rules.sample_digest(salt, draw.population_hash, draw.seed, chosen),
+        codes=canonical.dump([item.code for item in items]).decode(),
         by_id=by.id,
         at=now,
     )
     db.session.add(row)
     db.session.flush()
-    known = {thing.code: thing for thing in things}
+    items_by_code = {item.code: item for item in items}
     db.session.add_all(
         AuditItem(
             audit_id=audit.id,
             sample=number,
             rank=rank,
             code=code,
-            title=known[code].title,
-            url=known[code].url,
+            title=items_by_code[code].title,
+            url=items_by_code[code].url,
         )
         for rank, code in enumerate(chosen, 1)
     )
@@ -107,8 +107,12 @@ def write_paper(
     require((item is None) == (outcome is None), rules.SAYS_NOTHING)
     if item is not None:
         require(db.session.get(AuditItem, (audit.id, *item)) is not None, rules.NOT_DRAWN)
-    written = queries.papers(audit.id)
-    earlier = [p.number for p in written if item is not None and (p.sample, p.rank) == item]
+    existing = queries.papers(audit.id)
+    earlier = [
+        existing_paper.number
+        for existing_paper in existing
+        if item is not None and (existing_paper.sample, existing_paper.rank) == item
+    ]
     file = (
         attach_file(by, document, audit.ref, audit.place_id, audit.path, title, now, public=False)
         if document
@@ -116,7 +120,7 @@ def write_paper(
     )
     paper = AuditPaper(
         audit_id=audit.id,
-        number=len(written) + 1,
+        number=len(existing) + 1,
         title=title,
         text=text,
         sample=item[0] if item else None,

@@ -61,8 +61,8 @@ def frozen(project: Project) -> Frozen:
 
     This is slow for a large roll, so call it before taking the write lock.
     """
-    since, there = seen.get_last_audit_id(), queries.population(project, pack_of(project).evaluation_asked)
-    return Frozen(since, Population.of(there.people), there.grids)
+    since, eligible = seen.get_last_audit_id(), queries.population(project, pack_of(project).evaluation_asked)
+    return Frozen(since, Population.of(eligible.people), eligible.grids)
 
 
 def prepare_draw(
@@ -74,17 +74,17 @@ def prepare_draw(
     `ahead` is that list computed before the write lock; it is recomputed if the roll has changed.
     """
     permit(by, "evaluation.draw", project.place_id, project.path)
-    there = ahead if ahead is not None and seen.same(ahead.since) else frozen(project)
+    snapshot = ahead if ahead is not None and seen.same(ahead.since) else frozen(project)
     due = rules.number_due(now.astimezone(ZONE))
-    lot = lots.prepare(
-        by, rules.PURPOSE, project.subject, [], rules.number_source(due), due, now, codes=there.codes
+    draw = lots.prepare(
+        by, rules.PURPOSE, project.subject, [], rules.number_source(due), due, now, codes=snapshot.codes
     )
-    made = EvaluationDraw(
-        project_id=project.id, number=number, lot_id=lot.id, grids=" ".join(there.grids), asks_at=asks_at
+    evaluation_draw = EvaluationDraw(
+        project_id=project.id, number=number, lot_id=draw.id, grids=" ".join(snapshot.grids), asks_at=asks_at
     )
-    db.session.add(made)
+    db.session.add(evaluation_draw)
     db.session.flush()
-    return made
+    return evaluation_draw
 
 
 def await_number(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> None:
@@ -111,51 +111,55 @@ def begin(by: Actor, project: Project, draw: EvaluationDraw, now: datetime) -> E
     Those who left the roll are skipped, and this is published.
     """
     permit(by, "evaluation.begin", project.place_id, project.path)
-    chosen, gone = _first(draw, project.place_id, pack_of(project).evaluation_asked)
+    chosen, skipped = _first(draw, project.place_id, pack_of(project).evaluation_asked)
     closing.begin_evaluation(project, draw.number, by, now)
     midnight = now.astimezone(ZONE).replace(hour=0, minute=0, second=0, microsecond=0)
-    made = Evaluation(
+    evaluation = Evaluation(
         project_id=project.id,
         number=draw.number,
         opens_at=now,
         closes_at=midnight + timedelta(days=rules.DAYS + 1),
         asked=len(chosen),
     )
-    db.session.add(made)
+    db.session.add(evaluation)
     db.session.flush()
-    _ask(made, chosen)
+    _ask(evaluation, chosen)
     journal.write_audit_entry(by, "evaluation.begin", project.ref, now, number=draw.number, asked=len(chosen))
-    known = {"code": project.code, "title": project.title, "number": draw.number}
-    told = build_message(notifications.DRAWN, title=project.title, at=made.closes_at)
-    send_notification([one.person_id for one in chosen], told, notifications.answering(project), now)
+    params = {"code": project.code, "title": project.title, "number": draw.number}
+    message = build_message(notifications.DRAWN, title=project.title, at=evaluation.closes_at)
+    send_notification(
+        [resident.person_id for resident in chosen], message, notifications.answering(project), now
+    )
     disclose_about(
         project,
         "evaluation.asked",
-        build_message(ASKED, **known, asked=len(chosen)),
+        build_message(ASKED, **params, asked=len(chosen)),
         at=now,
         facts={
-            "drawn": [one.code for one in chosen],
-            "gone": [one.code for one in gone],
+            "drawn": [resident.code for resident in chosen],
+            "gone": [resident.code for resident in skipped],
             "lot": db.session.get_one(Lot, draw.lot_id).code,
             "number": draw.number,
-            "until": made.closes_at.isoformat(),
+            "until": evaluation.closes_at.isoformat(),
         },
     )
-    return made
+    return evaluation
 
 
-def _first(draw: EvaluationDraw, place_id: int, most: int) -> tuple[list[queries.Drawn], list[queries.Drawn]]:
-    """Return the first `most` drawn residents who are still on the roll, and those skipped because they left it."""
-    order = queries.order(draw, place_id, 2 * most)
-    if sum(one.entry_id is not None for one in order) < most:
+def _first(
+    draw: EvaluationDraw, place_id: int, limit: int
+) -> tuple[list[queries.Drawn], list[queries.Drawn]]:
+    """Return the first `limit` drawn residents who are still on the roll, and those skipped because they left it."""
+    order = queries.order(draw, place_id, 2 * limit)
+    if sum(resident.entry_id is not None for resident in order) < limit:
         order = queries.order(draw, place_id)
     chosen: list[queries.Drawn] = []
-    gone: list[queries.Drawn] = []
-    for one in order:
-        if len(chosen) == most:
+    skipped: list[queries.Drawn] = []
+    for resident in order:
+        if len(chosen) == limit:
             break
-        (gone if one.entry_id is None else chosen).append(one)
-    return chosen, gone
+        (skipped if resident.entry_id is None else chosen).append(resident)
+    return chosen, skipped
 
 
 def _ask(made: Evaluation, chosen: list[queries.Drawn]) -> None:
@@ -167,14 +171,14 @@ def _ask(made: Evaluation, chosen: list[queries.Drawn]) -> None:
         EvaluationAsked(
             evaluation_id=made.id,
             rank=rank,
-            entry_id=one.entry_id,
+            entry_id=resident.entry_id,
             slip=slip,
             caller_id=None,
             called_at=None,
             calls=0,
             declined_at=None,
         )
-        for rank, (one, slip) in enumerate(zip(chosen, slips, strict=True), 1)
+        for rank, (resident, slip) in enumerate(zip(chosen, slips, strict=True), 1)
     )
     db.session.flush()
 
@@ -183,9 +187,9 @@ def remind(by: Actor, project: Project, made: Evaluation, now: datetime) -> None
     """Send the single reminder to invited residents who have not answered."""
     permit(by, "evaluation.remind", project.place_id, project.path)
     made.reminded_at = now
-    told = build_message(notifications.REMINDED, title=project.title, at=made.closes_at)
-    silent = [one.person_id for one in queries.silent(made.id)]
-    send_notification(silent, told, notifications.answering(project), now)
+    message = build_message(notifications.REMINDED, title=project.title, at=made.closes_at)
+    silent = [resident.person_id for resident in queries.silent(made.id)]
+    send_notification(silent, message, notifications.answering(project), now)
     journal.write_audit_entry(by, "evaluation.remind", project.ref, now, number=made.number, told=len(silent))
 
 
@@ -195,9 +199,9 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     The first evaluation closes the project; an unsolved result emits `project_judged_unsolved`.
     """
     permit(by, "evaluation.close", project.place_id, project.path)
-    pack, findings = pack_of(project), parties.open_findings(project)
-    counted = queries.counted(made.id)
-    _keep(made, counted[True], counted[False], pack.solved, pack.evaluation_least)
+    ruleset, findings = pack_of(project), parties.open_findings(project)
+    tallies = queries.counted(made.id)
+    _keep(made, tallies[True], tallies[False], ruleset.solved, ruleset.evaluation_least)
     made.closed_at = now
     db.session.flush()
     good = made.solved is True and not findings
@@ -208,10 +212,10 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
     facts = {
         **_figures(made),
         "good": good,
-        "least_answers": pack.evaluation_least,
+        "least_answers": ruleset.evaluation_least,
         "number": made.number,
         "open_findings": len(findings),
-        "solved_from": pack.solved,
+        "solved_from": ruleset.solved,
     }
     notice_actions.post_notice(
         by, "E5", project.subject, [project.ref], result(project, made), now, facts=facts
@@ -220,27 +224,30 @@ def close(by: Actor, project: Project, made: Evaluation, now: datetime) -> None:
         evaluation_hooks.project_judged_unsolved.emit(project, by, now)
 
 
-def _keep(made: Evaluation, drawn: Tally, own: Tally, share: int, least: int) -> None:
-    """Store the verdict and the tallies of invited residents (`drawn`) and volunteers (`own`) on a project
-    evaluation. `share` is the basis points needed for "solved"; below `least` answers only the count is stored, to
+def _keep(evaluation: Evaluation, invited: Tally, volunteers: Tally, share: int, min_answers: int) -> None:
+    """Store the verdict and the tallies of invited residents (`invited`) and volunteers (`volunteers`) on a project
+    evaluation. `share` is the basis points needed for "solved"; below `min_answers` answers only the count is stored, to
     protect anonymity.
     """
-    made.answers, made.own_answers = drawn.answers, own.answers
-    made.solved = rules.solved(drawn, share, least)
-    if made.solved is not None:
-        made.yes, made.satisfaction = drawn.yes, drawn.marks
-    if rules.solved(own, share, least) is not None:
-        made.own_yes, made.own_satisfaction = own.yes, own.marks
+    evaluation.answers, evaluation.own_answers = invited.answers, volunteers.answers
+    evaluation.solved = rules.solved(invited, share, min_answers)
+    if evaluation.solved is not None:
+        evaluation.yes, evaluation.satisfaction = invited.yes, invited.marks
+    if rules.solved(volunteers, share, min_answers) is not None:
+        evaluation.own_yes, evaluation.own_satisfaction = volunteers.yes, volunteers.marks
 
 
-def _figures(made: Evaluation) -> dict[str, object]:
+def _figures(evaluation: Evaluation) -> dict[str, object]:
     """Return an evaluation's publishable figures with their confidence interval, omitting those based on too few
     answers.
     """
-    facts = _shown(made.answers, made.yes, made.satisfaction)
-    facts |= {"asked": made.asked, "not_drawn": _shown(made.own_answers, made.own_yes, made.own_satisfaction)}
-    if made.yes is not None and made.answers:
-        facts["share_low"], facts["share_high"] = rules.interval(made.yes, made.answers)
+    facts = _shown(evaluation.answers, evaluation.yes, evaluation.satisfaction)
+    facts |= {
+        "asked": evaluation.asked,
+        "not_drawn": _shown(evaluation.own_answers, evaluation.own_yes, evaluation.own_satisfaction),
+    }
+    if evaluation.yes is not None and evaluation.answers:
+        facts["share_low"], facts["share_high"] = rules.interval(evaluation.yes, evaluation.answers)
     return facts
 
 
@@ -255,8 +262,8 @@ def _shown(answers: int | None, yes: int | None, marks: int | None) -> dict[str,
 
 def result(project: Project, made: Evaluation) -> Sentence:
     """Return the one-sentence public summary of an evaluation's result."""
-    known = {"code": project.code, "title": project.title, "number": made.number, "asked": made.asked}
+    params = {"code": project.code, "title": project.title, "number": made.number, "asked": made.asked}
     if made.yes is None or not made.answers:
-        return build_message(RESULT_FEW, **known, answers=made.answers or 0)
+        return build_message(RESULT_FEW, **params, answers=made.answers or 0)
     low, high = rules.of_ten(made.yes, made.answers)
-    return build_message(RESULT, **known, answers=made.answers, yes=made.yes, low=low, high=high)
+    return build_message(RESULT, **params, answers=made.answers, yes=made.yes, low=low, high=high)

@@ -54,13 +54,13 @@ def record(by: Actor, project: Project, who: str, said: Said, now: datetime) -> 
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    made, slip = _open(project, now), base32.normalize_code(who)
+    evaluation, slip = _open(project, now), base32.normalize_code(who)
     if base32.is_valid_code(slip, rules.SLIP):
-        drawn = require_found(queries.by_slip(made.id, slip), rules.NOT_DRAWN)
-        _write(by, project, made, drawn.entry_id, said, "paper", now)
+        invitation = require_found(queries.by_slip(evaluation.id, slip), rules.NOT_DRAWN)
+        _write(by, project, evaluation, invitation.entry_id, said, "paper", now)
     else:
         entry = residents.entry_typed(who, project.place_id)
-        _write(by, project, made, entry.id, said, "counter", now)
+        _write(by, project, evaluation, entry.id, said, "counter", now)
 
 
 def print_slips(by: Actor, project: Project, made: Evaluation, slips: int, now: datetime) -> None:
@@ -77,13 +77,13 @@ def give_call(by: Actor, project: Project, now: datetime) -> EvaluationAsked:
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    made = _open(project, now)
-    asked = require_found(queries.next_to_call(made.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
-    asked.caller_id, asked.called_at = by.id, now
+    evaluation = _open(project, now)
+    invitation = require_found(queries.next_to_call(evaluation.id, now - CALL_AGAIN), rules.NOBODY_TO_CALL)
+    invitation.caller_id, invitation.called_at = by.id, now
     journal.write_audit_entry(
-        by, "evaluation.show_phone", project.ref, now, number=made.number, rank=asked.rank
+        by, "evaluation.show_phone", project.ref, now, number=evaluation.number, rank=invitation.rank
     )
-    return asked
+    return invitation
 
 
 def note_call(
@@ -97,52 +97,70 @@ def note_call(
     """
     permit(by, "evaluation.record", project.place_id, project.path)
     require_no_conflict_of_interest(by, project)
-    made = _open(project, now)
-    shown = db.session.get(EvaluationAsked, (made.id, rank)) if rank else None
-    require(shown is None or not queries.has_answered(made.id, shown.entry_id), rules.ANSWERED)
-    asked = require_found(queries.being_called(made.id, by.id, now - CALL_AGAIN), rules.NOT_YOUR_CALL)
-    require(rank in (None, asked.rank), rules.OTHER_CALL)
-    asked.caller_id = None
+    evaluation = _open(project, now)
+    displayed_invitation = db.session.get(EvaluationAsked, (evaluation.id, rank)) if rank else None
+    require(
+        displayed_invitation is None
+        or not queries.has_answered(evaluation.id, displayed_invitation.entry_id),
+        rules.ANSWERED,
+    )
+    invitation = require_found(
+        queries.being_called(evaluation.id, by.id, now - CALL_AGAIN), rules.NOT_YOUR_CALL
+    )
+    require(rank in (None, invitation.rank), rules.OTHER_CALL)
+    invitation.caller_id = None
     if outcome == "answered":
         require(said is not None, rules.WRONG_ANSWER)
         assert said is not None
-        _write(by, project, made, asked.entry_id, said, "phone", now)
+        _write(by, project, evaluation, invitation.entry_id, said, "phone", now)
         return
     if outcome == "declined":
-        asked.declined_at = now
+        invitation.declined_at = now
     else:
-        asked.calls += 1
+        invitation.calls += 1
     journal.write_audit_entry(
-        by, "evaluation.note_call", project.ref, now, number=made.number, rank=asked.rank, outcome=outcome
+        by,
+        "evaluation.note_call",
+        project.ref,
+        now,
+        number=evaluation.number,
+        rank=invitation.rank,
+        outcome=outcome,
     )
 
 
 def _open(project: Project, now: datetime) -> Evaluation:
     """Return the project's evaluation that is accepting answers. Raises `Refused` if there is none."""
-    made = require_found(queries.newest(project.id), rules.NOT_ASKING)
-    require(made.closed_at is None and now < made.closes_at, rules.OVER, at=made.closes_at)
-    return made
+    evaluation = require_found(queries.newest(project.id), rules.NOT_ASKING)
+    require(evaluation.closed_at is None and now < evaluation.closes_at, rules.OVER, at=evaluation.closes_at)
+    return evaluation
 
 
 def _write(
-    by: Actor, project: Project, made: Evaluation, entry_id: int, said: Said, channel: str, now: datetime
+    by: Actor,
+    project: Project,
+    evaluation: Evaluation,
+    entry_id: int,
+    answers: Said,
+    channel: str,
+    now: datetime,
 ) -> None:
     """Store that a resident answered and, separately, the anonymous answer; notify them if staff entered it.
 
     Raises `Refused` if they already answered.
     """
-    require(said.satisfaction in rules.MARKS, rules.WRONG_ANSWER)
-    require(not queries.has_answered(made.id, entry_id), rules.ANSWERED)
-    asked = queries.asked(made.id, entry_id)
-    drawn = asked is not None
-    helped = channel != "web"
+    require(answers.satisfaction in rules.MARKS, rules.WRONG_ANSWER)
+    require(not queries.has_answered(evaluation.id, entry_id), rules.ANSWERED)
+    invitation = queries.asked(evaluation.id, entry_id)
+    is_invited = invitation is not None
+    is_assisted = channel != "web"
     db.session.add(
         EvaluationMark(
-            evaluation_id=made.id,
-            entry_id=asked.entry_id if asked else entry_id,
-            drawn=drawn,
+            evaluation_id=evaluation.id,
+            entry_id=invitation.entry_id if invitation else entry_id,
+            drawn=is_invited,
             channel=channel,
-            by_id=by.id if helped else None,
+            by_id=by.id if is_assisted else None,
             at=now,
         )
     )
@@ -150,17 +168,23 @@ def _write(
     db.session.add(
         EvaluationAnswer(
             id=secrets.randbits(62),
-            evaluation_id=made.id,
-            drawn=drawn,
-            solved=said.solved,
-            satisfaction=said.satisfaction,
+            evaluation_id=evaluation.id,
+            drawn=is_invited,
+            solved=answers.solved,
+            satisfaction=answers.satisfaction,
         )
     )
     db.session.flush()
-    person = db.session.get_one(RollEntry, entry_id).person_id if helped else None
+    person = db.session.get_one(RollEntry, entry_id).person_id if is_assisted else None
     journal.write_audit_entry(
-        by, "evaluation.answer", project.ref, now, on_behalf_of=person, number=made.number, channel=channel
+        by,
+        "evaluation.answer",
+        project.ref,
+        now,
+        on_behalf_of=person,
+        number=evaluation.number,
+        channel=channel,
     )
-    if helped:
-        told = build_message(notifications.WRITTEN_DOWN, title=project.title)
-        send_notification([person], told, f"/projects/{project.code}/evaluation", now, at_once=True)
+    if is_assisted:
+        message = build_message(notifications.WRITTEN_DOWN, title=project.title)
+        send_notification([person], message, f"/projects/{project.code}/evaluation", now, at_once=True)

@@ -53,15 +53,15 @@ def _asked(code: str, refused: Refused | None = None) -> Any:
     return _listed(*_mine(code), refused)
 
 
-def _listed(project: Project, made: Evaluation, refused: Refused | None) -> Any:
+def _listed(project: Project, evaluation: Evaluation, refused: Refused | None) -> Any:
     """Return the invitee list page with any error, and the HTTP status."""
     page = render_template(
         "supervision/evaluations/asked.html",
         project=project,
-        made=made,
-        lines=queries.lines(made.id),
+        made=evaluation,
+        lines=queries.lines(evaluation.id),
         channels=rules.CHANNELS,
-        open=made.closed_at is None and now() < made.closes_at,
+        open=evaluation.closed_at is None and now() < evaluation.closes_at,
         refused=format_refusal_lines(refused),
     )
     return page, refused.refusal.status if refused else 200
@@ -91,17 +91,17 @@ def _call(code: str, form: Answer, refused: Refused | None = None) -> Any:
     """Return the uncached page for phoning a resident about project `code`'s evaluation, or the invitee list if no
     call is assigned to the current user.
     """
-    project, made = _mine(code)
-    one = queries.being_called(made.id, get_actor().id, now() - CALL_AGAIN)
-    if one is None:
-        return _listed(project, made, refused)
-    if _shown_rank() not in (None, one.rank):  # the submitted answers belong to another resident
+    project, evaluation = _mine(code)
+    invitation = queries.being_called(evaluation.id, get_actor().id, now() - CALL_AGAIN)
+    if invitation is None:
+        return _listed(project, evaluation, refused)
+    if _shown_rank() not in (None, invitation.rank):  # the submitted answers belong to another resident
         form = Answer(formdata=None)
-    person = db.session.get_one(RollEntry, one.entry_id).person_id
+    person = db.session.get_one(RollEntry, invitation.entry_id).person_id
     page = render_template(
         "supervision/evaluations/call.html",
         project=project,
-        one=one,
+        one=invitation,
         name=db.session.get_one(Person, person).public_name,
         phone=people.secret(person, "phone"),
         form=form,
@@ -122,10 +122,10 @@ def note_call(code: str) -> Any:
     project, form, outcome = projects.project(code), Answer(), request.form.get("outcome", "answered")
     spoke = outcome not in ("unreached", "declined")
 
-    def note(at: datetime) -> None:
+    def save_outcome(at: datetime) -> None:
         """Record the submitted call outcome and any answers."""
-        came, said = ("answered", form.said()) if spoke else (outcome, None)
-        answer_actions.note_call(get_actor(), project, came, said, at, rank=_shown_rank())
+        result, answers = ("answered", form.said()) if spoke else (outcome, None)
+        answer_actions.note_call(get_actor(), project, result, answers, at, rank=_shown_rank())
 
     def next_call(_: None) -> str:
         """Assign the next call and return its URL, or the invitee list's URL if none is left."""
@@ -136,23 +136,23 @@ def note_call(code: str) -> Any:
             return url_for("evaluations.asked", code=code)
         return url_for("evaluations.call", code=code)
 
-    return handle_form(form if spoke else None, note, partial(_call, code, form), next_call)
+    return handle_form(form if spoke else None, save_outcome, partial(_call, code, form), next_call)
 
 
 @bp.post("/projects/<code>/evaluation/slips")
 @allow("evaluation.record")
 def slips(code: str) -> Any:
     """Send a PDF of questionnaires for invited residents who have not answered. It is not stored."""
-    project, made = _mine(code)
-    to = queries.silent(made.id) if made.closed_at is None else []
+    project, evaluation = _mine(code)
+    recipients = queries.silent(evaluation.id) if evaluation.closed_at is None else []
     try:
-        require(to, rules.NOTHING_TO_PRINT)
-        file = printing.slips(project, made, to, now())
+        require(recipients, rules.NOTHING_TO_PRINT)
+        file = printing.slips(project, evaluation, recipients, now())
         with begin_write() as at:
-            answer_actions.print_slips(get_actor(), project, made, len(to), at)
+            answer_actions.print_slips(get_actor(), project, evaluation, len(recipients), at)
     except Refused as refused:
         return _asked(code, refused)
-    return sent(file, f"{code}-evaluation-{made.number}")
+    return sent(file, f"{code}-evaluation-{evaluation.number}")
 
 
 @bp.get("/projects/<code>/evaluation/enter")
@@ -177,14 +177,14 @@ def enter(code: str) -> Any:
 
 def _enter(code: str, form: Written, refused: Refused | None = None) -> str:
     """Render the answer entry form with counts by channel and any error."""
-    project, made = _mine(code)
+    project, evaluation = _mine(code)
     return render_template(
         "supervision/evaluations/enter.html",
         project=project,
-        made=made,
+        made=evaluation,
         form=form,
         extra=format_refusal_lines(refused),
         entered=request.method != "POST" and "entered" in request.args,
-        counts=queries.heard(made.id),
-        open=made.closed_at is None and now() < made.closes_at,
+        counts=queries.heard(evaluation.id),
+        open=evaluation.closed_at is None and now() < evaluation.closes_at,
     )

@@ -26,22 +26,22 @@ def answers() -> Iterator[Finding]:
     """Yield a finding where an evaluation's answers and respondents differ in number, or its figures differ from a
     recount.
     """
-    marks, said = _of(EvaluationMark), _of(EvaluationAnswer)
-    query = select(SubjectRow.code, Evaluation, marks, said)
+    marks, answers_query = _of(EvaluationMark), _of(EvaluationAnswer)
+    query = select(SubjectRow.code, Evaluation, marks, answers_query)
     query = query.join(SubjectRow, SubjectRow.id == Evaluation.project_id).order_by(Evaluation.id)
-    for code, made, marked, written in db.session.execute(query).all():
-        where = f"project {code}: evaluation {made.number}"
-        if marked != written:
-            yield Finding(RECOUNT, f"{where} has {written} answers of {marked} people")
-        if made.closed_at is None:
+    for code, evaluation, respondent_count, answer_count in db.session.execute(query).all():
+        label = f"project {code}: evaluation {evaluation.number}"
+        if respondent_count != answer_count:
+            yield Finding(RECOUNT, f"{label} has {answer_count} answers of {respondent_count} people")
+        if evaluation.closed_at is None:
             continue
-        counted = queries.counted(made.id)
-        own = (made.own_answers, made.own_yes, made.own_satisfaction)
-        drawn = (made.answers, made.yes, made.satisfaction)
-        for figures, tally in ((drawn, counted[True]), (own, counted[False])):
-            shown = tuple(tally) if figures[1] is not None else (tally.answers, None, None)
-            if figures != shown:
-                yield Finding(RECOUNT, f"{where} does not count its answers")
+        tallies = queries.counted(evaluation.id)
+        volunteers = (evaluation.own_answers, evaluation.own_yes, evaluation.own_satisfaction)
+        drawn = (evaluation.answers, evaluation.yes, evaluation.satisfaction)
+        for figures, tally in ((drawn, tallies[True]), (volunteers, tallies[False])):
+            expected = tuple(tally) if figures[1] is not None else (tally.answers, None, None)
+            if figures != expected:
+                yield Finding(RECOUNT, f"{label} does not count its answers")
 
 
 def _of(table: Any) -> Any:
@@ -62,9 +62,9 @@ def asked() -> Iterator[Finding]:
         .where(drawn)
         .group_by(SubjectRow.code, Evaluation.id, Evaluation.number, Evaluation.asked)
     )
-    for code, number, said, rows in db.session.execute(query):
-        if said != rows:
-            yield Finding(RECOUNT, f"project {code}: evaluation {number} asked {rows}, not {said}")
+    for code, number, recorded_count, rows in db.session.execute(query):
+        if recorded_count != rows:
+            yield Finding(RECOUNT, f"project {code}: evaluation {number} asked {rows}, not {recorded_count}")
 
 
 CHECKS = (answers, asked)

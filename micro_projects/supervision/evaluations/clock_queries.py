@@ -27,13 +27,13 @@ OVER = ("closed", "closed_with_reservations")
 
 def to_draw(now: datetime) -> Sequence[tuple[int, int, datetime]]:
     """Return (project id, evaluation number, opening time) for evaluations whose population is due to be frozen."""
-    found = []
+    candidates = []
     for project_id, second, in_use_on, pack_json in db.session.execute(*_to_draw()):
         number = 2 if second else 1
         asks_at = _asks_at(in_use_on, pack_json, number)
         if asks_at - rules.LEAD <= now:
-            found.append((project_id, number, asks_at))
-    return found
+            candidates.append((project_id, number, asks_at))
+    return candidates
 
 
 @built_once
@@ -42,14 +42,14 @@ def _to_draw() -> Executable:
 
     Selects project id, whether it is the second evaluation, first day of use and cycle rules.
     """
-    again = Project.state.in_(OVER)
+    is_second = Project.state.in_(OVER)
     return (
-        select(Project.id, again, Project.in_use_on, Cycle.pack_json)
+        select(Project.id, is_second, Project.in_use_on, Cycle.pack_json)
         .join(SubjectRow, SubjectRow.id == Project.id)
         .join(Cycle, Cycle.id == SubjectRow.cycle_id)
         .where(
             Project.in_use_on.is_not(None),
-            (Project.state.in_(ACCEPTED) & ~_prepared(1)) | (again & ~_prepared(2)),
+            (Project.state.in_(ACCEPTED) & ~_prepared(1)) | (is_second & ~_prepared(2)),
         )
         .order_by(Project.id)
     )
@@ -60,8 +60,8 @@ def _asks_at(in_use_on: date | None, pack_json: str, number: int) -> datetime:
     came into use.
     """
     assert in_use_on is not None
-    pack = Pack.thawed(pack_json.encode())
-    days = pack.evaluate_after_days if number == 1 else pack.evaluate_again_days
+    ruleset = Pack.thawed(pack_json.encode())
+    days = ruleset.evaluate_after_days if number == 1 else ruleset.evaluate_again_days
     return datetime.combine(in_use_on + timedelta(days=days), time(9), ZONE)
 
 
@@ -69,10 +69,10 @@ def _prepared(number: int) -> ColumnElement[bool]:
     """Return the SQL condition that a project's evaluation `number` has a draw, or already exists from before draws
     were used.
     """
-    draw, made = EvaluationDraw, Evaluation
+    draw, evaluation = EvaluationDraw, Evaluation
     drawn = select(draw.lot_id).where(draw.project_id == Project.id, draw.number == number)
-    asked = select(made.id).where(made.project_id == Project.id, made.number == number)
-    return or_(drawn.correlate(Project).exists(), asked.correlate(Project).exists())
+    started = select(evaluation.id).where(evaluation.project_id == Project.id, evaluation.number == number)
+    return or_(drawn.correlate(Project).exists(), started.correlate(Project).exists())
 
 
 def _begun() -> ColumnElement[bool]:
@@ -85,11 +85,11 @@ def _begun() -> ColumnElement[bool]:
 
 def to_begin(now: datetime) -> Sequence[tuple[EvaluationDraw, datetime]]:
     """Return (draw, due time) for evaluations whose opening time has come and whose draw is complete."""
-    found = [  # an upheld objection may have moved the in-use date
+    candidates = [  # an upheld objection may have moved the in-use date
         (draw, max(_asks_at(in_use_on, pack_json, draw.number), at or now))
         for draw, at, in_use_on, pack_json in db.session.execute(*_to_begin(now))
     ]
-    return [(draw, since) for draw, since in found if since <= now]
+    return [(draw, since) for draw, since in candidates if since <= now]
 
 
 @built_once
@@ -126,7 +126,7 @@ def without_number(now: datetime) -> Sequence[EvaluationDraw]:
 @built_once
 def _without_number(now: datetime) -> Executable:
     """Build the query for due draws that lack their lottery number and have no task for it yet."""
-    said = select(Wait.id).where(
+    task = select(Wait.id).where(
         Wait.project_id == EvaluationDraw.project_id,
         Wait.what == "draw_evaluation",
         Wait.ref_id == EvaluationDraw.number,
@@ -141,7 +141,7 @@ def _without_number(now: datetime) -> Executable:
             Lot.drawn_at.is_(None),
             Lot.second_entered_by.is_(None),
             Project.state.in_(ASKED_OF),
-            ~said.correlate(EvaluationDraw).exists(),
+            ~task.correlate(EvaluationDraw).exists(),
         )
     )
     return query.order_by(EvaluationDraw.asks_at)

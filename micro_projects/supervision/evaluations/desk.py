@@ -44,20 +44,24 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     if actor.rolls:
         items += [
             DeskItem(
-                ANSWER, "evaluations.evaluate", {"code": one.code}, one.closes_at, {"project": one.project}
+                ANSWER,
+                "evaluations.evaluate",
+                {"code": evaluation.code},
+                evaluation.closes_at,
+                {"project": evaluation.project},
             )
-            for one in _to_answer(actor, now)
+            for evaluation in _to_answer(actor, now)
         ]
     if actor.roles & HELPERS:
         items += [
             DeskItem(
                 HELP,
                 "evaluations.asked",
-                {"code": one.code},
-                one.closes_at,
-                {"project": one.project, "silent": one.silent},
+                {"code": evaluation.code},
+                evaluation.closes_at,
+                {"project": evaluation.project, "silent": evaluation.silent},
             )
-            for one in _to_help(actor, now)
+            for evaluation in _to_help(actor, now)
         ]
     return items
 
@@ -87,8 +91,8 @@ def _to_answer(actor: Actor, now: datetime) -> Sequence[Open]:
 @built_once
 def _own(actor: Actor, now: datetime) -> Executable:
     """Build the query for open evaluations that the actor was invited to and has not answered."""
-    mine = select(RollEntry.id).where(RollEntry.person_id == actor.id)
-    return _silent(now).where(EvaluationAsked.entry_id.in_(mine))
+    own_entries = select(RollEntry.id).where(RollEntry.person_id == actor.id)
+    return _silent(now).where(EvaluationAsked.entry_id.in_(own_entries))
 
 
 def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
@@ -99,5 +103,5 @@ def _to_help(actor: Actor, now: datetime) -> Sequence[Open]:
 @built_once
 def _reminded(actor: Actor, now: datetime) -> Executable:
     """Build the query for already reminded evaluations in the actor's areas, excluding their conflicts of interest."""
-    below = in_or_below(SubjectRow.path, actor.paths(*HELPERS))
-    return _silent(now).where(below, Evaluation.reminded_at.is_not(None), ~has_interest(actor.id))
+    in_area = in_or_below(SubjectRow.path, actor.paths(*HELPERS))
+    return _silent(now).where(in_area, Evaluation.reminded_at.is_not(None), ~has_interest(actor.id))

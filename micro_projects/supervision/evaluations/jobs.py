@@ -47,8 +47,8 @@ def without_number(now: datetime) -> Iterator[Due]:
 def await_number(due: Due, now: datetime) -> None:
     """Open the task to enter the due draw's lottery number, unless it has been entered meanwhile."""
     project, draw = _draw(due)
-    lot = db.session.get_one(Lot, draw.lot_id)
-    require_due(lot.drawn_at is None and lot.second_entered_by is None)
+    random_draw = db.session.get_one(Lot, draw.lot_id)
+    require_due(random_draw.drawn_at is None and random_draw.second_entered_by is None)
     actions.await_number(CLOCK_ACTOR, project, draw, now)
 
 
@@ -73,8 +73,8 @@ def _draw(due: Due) -> tuple[Project, EvaluationDraw]:
 
 def reminders(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation that needs its halfway reminder."""
-    for made in clock_queries.to_remind(now):
-        yield Due(str(made.id), made.opens_at + timedelta(days=rules.REMIND_AFTER))
+    for evaluation in clock_queries.to_remind(now):
+        yield Due(str(evaluation.id), evaluation.opens_at + timedelta(days=rules.REMIND_AFTER))
 
 
 def remind(due: Due, now: datetime) -> None:
@@ -84,8 +84,8 @@ def remind(due: Due, now: datetime) -> None:
 
 def closings(now: datetime) -> Iterator[Due]:
     """Yield a due job for each evaluation that is past its deadline."""
-    for made in clock_queries.to_close(now):
-        yield Due(str(made.id), made.closes_at)
+    for evaluation in clock_queries.to_close(now):
+        yield Due(str(evaluation.id), evaluation.closes_at)
 
 
 def close(due: Due, now: datetime) -> None:
@@ -95,8 +95,8 @@ def close(due: Due, now: datetime) -> None:
 
 def _made(due: Due) -> tuple[Project, Evaluation]:
     """Return the project and evaluation that a job's key identifies."""
-    made = db.session.get_one(Evaluation, int(due.key))
-    return projects.by_id(made.project_id), made
+    evaluation = db.session.get_one(Evaluation, int(due.key))
+    return projects.by_id(evaluation.project_id), evaluation
 
 
 JOBS = (

@@ -26,7 +26,7 @@ from micro_projects.web.pdf.render import typeset
 
 def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime) -> bytes:
     """Return a PDF with a named, coded questionnaire for each of the residents `to`."""
-    names = people.secrets([one.person_id for one in to], "name")
+    names = people.secrets([invitee.person_id for invitee in to], "name")
     with force_chinese():
         data = {
             **documents.frame(
@@ -40,11 +40,11 @@ def slips(project: Project, made: Evaluation, to: Sequence[Line], now: datetime)
             "number": _("编号"),
             "slips": [
                 {
-                    "name": _("%(name)s 居民", name=names.get(one.person_id, one.name)),
-                    "where": " ".join(part for part in (one.grid, one.household) if part),
-                    "code": one.asked.slip,
+                    "name": _("%(name)s 居民", name=names.get(invitee.person_id, invitee.name)),
+                    "where": " ".join(part for part in (invitee.grid, invitee.household) if part),
+                    "code": invitee.asked.slip,
                 }
-                for one in to
+                for invitee in to
             ],
         }
     with acquire_slot():

@@ -58,14 +58,16 @@ def population(project: Project, least: int) -> Population:
 
     Its supervisors and people with a conflict of interest are excluded.
     """
-    own = interested(project) | _supervisors(project.id)
+    excluded = interested(project) | _supervisors(project.id)
     grids = _grids(project)
     if grids:
-        near = [p for p in _listed(project.place_id, list(grids)) if p not in own]
+        near = [
+            person_id for person_id in _listed(project.place_id, list(grids)) if person_id not in excluded
+        ]
         if len(near) >= least:
             return Population(near, sorted(grids.values()))
     everybody = _listed(project.place_id)
-    return Population([p for p in everybody if p not in own] or everybody, [])
+    return Population([person_id for person_id in everybody if person_id not in excluded] or everybody, [])
 
 
 def _grids(project: Project) -> dict[int, str]:
@@ -109,12 +111,12 @@ class Drawn(NamedTuple):
 
 def order(draw: EvaluationDraw, place_id: int, first: int | None = None) -> list[Drawn]:
     """Return the residents in draw order, or only the `first` so many, with their current roll entries."""
-    here = (
+    is_current_entry = (
         (RollEntry.person_id == LotPlace.member_id)
         & (RollEntry.place_id == place_id)
         & RollEntry.removed_at.is_(None)
     )
-    entry = select(RollEntry.id).where(here).scalar_subquery()  # a join could scan the whole roll
+    entry = select(RollEntry.id).where(is_current_entry).scalar_subquery()  # a join could scan the whole roll
     query = select(LotPlace.code, entry, LotPlace.member_id)
     query = query.where(LotPlace.lot_id == draw.lot_id).order_by(LotPlace.rank)
     if first is not None:
@@ -131,8 +133,12 @@ def entries_like(entry_id: int) -> Select[int]:
     """Build the query for ids of all roll entries of this entry's person, who gets a new one if removed and
     re-added.
     """
-    this, every = get_alias(RollEntry, "this"), get_alias(RollEntry, "every")
-    return select(every.id).join(this, this.person_id == every.person_id).where(this.id == entry_id)
+    given_entry, any_entry = get_alias(RollEntry, "this"), get_alias(RollEntry, "every")
+    return (
+        select(any_entry.id)
+        .join(given_entry, given_entry.person_id == any_entry.person_id)
+        .where(given_entry.id == entry_id)
+    )
 
 
 def asked(evaluation_id: int, entry_id: int) -> EvaluationAsked | None:
@@ -217,7 +223,7 @@ def silent(evaluation_id: int) -> list[Line]:
 
 def is_silent() -> ColumnElement[bool]:
     """Return the SQL condition that an invitee has neither answered nor declined and is still on the roll."""
-    mark, then, today = (
+    mark, drawn_entry, current_entry = (
         get_alias(EvaluationMark, "mark"),
         get_alias(RollEntry, "drawn"),
         get_alias(RollEntry, "listed"),
@@ -226,10 +232,10 @@ def is_silent() -> ColumnElement[bool]:
         mark.evaluation_id == EvaluationAsked.evaluation_id, mark.entry_id == EvaluationAsked.entry_id
     )
     listed = exists().where(
-        then.id == EvaluationAsked.entry_id,
-        today.person_id == then.person_id,
-        today.place_id == then.place_id,
-        today.removed_at.is_(None),
+        drawn_entry.id == EvaluationAsked.entry_id,
+        current_entry.person_id == drawn_entry.person_id,
+        current_entry.place_id == drawn_entry.place_id,
+        current_entry.removed_at.is_(None),
     )
     return EvaluationAsked.declined_at.is_(None) & ~answered & listed
 
@@ -255,8 +261,10 @@ def counted(evaluation_id: int) -> dict[bool, Tally]:
         .where(EvaluationAnswer.evaluation_id == evaluation_id)
         .group_by(EvaluationAnswer.drawn)
     )
-    found = {bool(row[0]): Tally(int(row[1]), int(row[2]), int(row[3])) for row in db.session.execute(query)}
-    return {True: Tally(), False: Tally()} | found
+    tallies = {
+        bool(row[0]): Tally(int(row[1]), int(row[2]), int(row[3])) for row in db.session.execute(query)
+    }
+    return {True: Tally(), False: Tally()} | tallies
 
 
 class Course(NamedTuple):
@@ -273,10 +281,10 @@ class Course(NamedTuple):
 def courses(project_id: int) -> list[Course]:
     """Return a project's evaluation rounds, newest first."""
     drawn = _drawn_courses(project_id)
-    known = [one.evaluation.id for one in drawn if one.evaluation]
-    query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.id.not_in(known))
+    drawn_ids = [round_.evaluation.id for round_ in drawn if round_.evaluation]
+    query = select(Evaluation).where(Evaluation.project_id == project_id, Evaluation.id.not_in(drawn_ids))
     undrawn = db.session.scalars(query.order_by(Evaluation.number.desc()))
-    return drawn + [Course(None, None, made) for made in undrawn]
+    return drawn + [Course(None, None, evaluation) for evaluation in undrawn]
 
 
 def _drawn_courses(project_id: int) -> list[Course]:
@@ -307,10 +315,10 @@ class Mine(NamedTuple):
 def mine(course: Course, person_id: int, entry_id: int) -> Mine:
     """Return a resident's draw code and whether they were invited and have answered in an evaluation round."""
     evaluation_id = course.evaluation.id if course.evaluation else 0
-    lot_id = course.lot.id if course.lot else 0
-    lot_code = (
+    draw_id = course.lot.id if course.lot else 0
+    draw_code = (
         select(LotPlace.code)
-        .where(LotPlace.lot_id == lot_id, LotPlace.member_id == person_id)
+        .where(LotPlace.lot_id == draw_id, LotPlace.member_id == person_id)
         .scalar_subquery()
     )
     drawn = select(EvaluationAsked.rank).where(
@@ -319,9 +327,9 @@ def mine(course: Course, person_id: int, entry_id: int) -> Mine:
     answered = select(EvaluationMark.entry_id).where(
         EvaluationMark.evaluation_id == evaluation_id, EvaluationMark.entry_id.in_(entries_like(entry_id))
     )
-    row = db.session.execute(select(lot_code, drawn.exists(), answered.exists())).one()
+    row = db.session.execute(select(draw_code, drawn.exists(), answered.exists())).one()
     undrawn = course.lot is not None and course.lot.drawn_at is None
-    code = waiting_code(lot_id, person_id) if undrawn and row[0] is None else row[0]
+    code = waiting_code(draw_id, person_id) if undrawn and row[0] is None else row[0]
     return Mine(code, bool(row[1]), bool(row[2]))
 
 

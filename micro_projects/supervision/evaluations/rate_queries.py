@@ -61,29 +61,29 @@ def rates(by: str, limit: int | None = MOST) -> list[Rate]:
     ``place``, ``contractor`` or ``year``, most projects first.
     """
     key, name = GROUPS[by]
-    first, again = Evaluation.number == FIRST, Evaluation.number == AGAIN
+    first, second = Evaluation.number == FIRST, Evaluation.number == AGAIN
     judged = Evaluation.solved.is_not(None)
-    asked = _count(first & judged)
+    judged_count = _count(first & judged)
     query = _joined(
         select(
             key,
             name,
-            asked,
+            judged_count,
             _count(first & Evaluation.solved),
             func.coalesce(func.sum(case((first & judged, Evaluation.answers), else_=0)), 0),
             func.coalesce(func.sum(case((first & judged, Evaluation.yes), else_=0)), 0),
-            _count(again & judged),
-            _count(again & Evaluation.solved),
+            _count(second & judged),
+            _count(second & Evaluation.solved),
             _count(first & Evaluation.solved.is_(None)),
         )
     )
-    rows = db.session.execute(query.group_by(key, name).order_by(asked.desc(), key).limit(limit))
-    return [Rate(str(row[0]), str(row[1]), *(int(n) for n in row[2:])) for row in rows]
+    rows = db.session.execute(query.group_by(key, name).order_by(judged_count.desc(), key).limit(limit))
+    return [Rate(str(row[0]), str(row[1]), *(int(count) for count in row[2:])) for row in rows]
 
 
-def _count(which: Any) -> Any:
-    """Return the SQL expression counting the rows that meet condition `which`."""
-    return func.coalesce(func.sum(case((which, 1), else_=0)), 0)
+def _count(condition: Any) -> Any:
+    """Return the SQL expression counting the rows that meet condition `condition`."""
+    return func.coalesce(func.sum(case((condition, 1), else_=0)), 0)
 
 
 def _joined(query: Any) -> Any:

@@ -55,18 +55,34 @@ def rates() -> Any:
 @allow("evaluation.read")
 def rates_file() -> Any:
     """Send the published figures of all closed evaluations as CSV."""
-    made = io.StringIO(newline="")
-    writer = csv.writer(made)
+    output = io.StringIO(newline="")
+    writer = csv.writer(output)
     writer.writerow(COLUMNS)
-    for one in rate_queries.figures():
-        e = one.evaluation
-        about = (one.project, one.title, one.kind, one.place, one.year, one.contractor, one.credit_code)
-        said = (e.asked, e.answers, e.yes, e.satisfaction, e.solved, e.own_answers, e.own_yes)
-        closed = e.closed_at.astimezone(ZONE).date().isoformat() if e.closed_at else ""
-        writer.writerow(_cell(value) for value in (*about, e.number, closed, *said))
-    answer = Response("\ufeff" + made.getvalue(), mimetype="text/csv")
-    save_as(answer, "solved.csv")
-    return answer
+    for figure in rate_queries.figures():
+        evaluation = figure.evaluation
+        project_cells = (
+            figure.project,
+            figure.title,
+            figure.kind,
+            figure.place,
+            figure.year,
+            figure.contractor,
+            figure.credit_code,
+        )
+        result_cells = (
+            evaluation.asked,
+            evaluation.answers,
+            evaluation.yes,
+            evaluation.satisfaction,
+            evaluation.solved,
+            evaluation.own_answers,
+            evaluation.own_yes,
+        )
+        closed = evaluation.closed_at.astimezone(ZONE).date().isoformat() if evaluation.closed_at else ""
+        writer.writerow(_cell(value) for value in (*project_cells, evaluation.number, closed, *result_cells))
+    response = Response("\ufeff" + output.getvalue(), mimetype="text/csv")
+    save_as(response, "solved.csv")
+    return response
 
 
 def _cell(value: Any) -> str:

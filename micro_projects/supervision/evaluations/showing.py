@@ -33,25 +33,27 @@ class Shown(NamedTuple):
 
 def course(one: Course, now: datetime) -> Shown:
     """Prepare an evaluation round for display, with its title, status and summary sentence."""
-    made, number = one.evaluation, (one.draw or one.evaluation).number  # type: ignore[union-attr]
+    evaluation, number = one.evaluation, (one.draw or one.evaluation).number  # type: ignore[union-attr]
     title = _("启用后第二次问") if number == 2 else _("启用后第一次问")
-    if made is None:
-        waits = (
+    if evaluation is None:
+        waiting_text = (
             _("已经抽签，到日子就请抽到的居民回答。")
             if one.lot and one.lot.drawn_at
             else _("等公开号码产生后抽签，再请抽到的居民回答。")
         )
-        return Shown(one, title, str(waits), "waiting", _("还没有开始"), open=False)
-    if made.closed_at is None:
-        words = _("正在问：抽签请了%(asked)d位居民，截止后公布结果。", asked=made.asked)
+        return Shown(one, title, str(waiting_text), "waiting", _("还没有开始"), open=False)
+    if evaluation.closed_at is None:
+        text = _("正在问：抽签请了%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
         if one.draw is None:
-            words = _("正在问全社区名册上的%(asked)d位居民，截止后公布结果。", asked=made.asked)
-        return Shown(one, title, str(words), "running", _("正在评价"), open=now < made.closes_at)
-    state, tone = VERDICTS[made.solved]
-    return Shown(one, title, result(made) if one.draw else _of_everybody(made), tone, _(state), open=False)
+            text = _("正在问全社区名册上的%(asked)d位居民，截止后公布结果。", asked=evaluation.asked)
+        return Shown(one, title, str(text), "running", _("正在评价"), open=now < evaluation.closes_at)
+    state, tone = VERDICTS[evaluation.solved]
+    return Shown(
+        one, title, result(evaluation) if one.draw else _of_everybody(evaluation), tone, _(state), open=False
+    )
 
 
-def _of_everybody(made: Evaluation) -> str:
+def _of_everybody(evaluation: Evaluation) -> str:
     """Return the result sentence for an evaluation without a draw.
 
     Respondents chose themselves, so it gives no estimate.
@@ -59,9 +61,9 @@ def _of_everybody(made: Evaluation) -> str:
     return str(
         _(
             "当时没有抽签，全社区名册上的%(asked)d位居民都可以回答：%(answers)d人回答，其中%(yes)d人说问题解决了。",
-            asked=made.asked,
-            answers=made.answers or 0,
-            yes=made.yes or 0,
+            asked=evaluation.asked,
+            answers=evaluation.answers or 0,
+            yes=evaluation.yes or 0,
         )
     )
 

@@ -29,14 +29,14 @@ from micro_projects.web.form_handling import handle_form
 def evaluation(code: str) -> Any:
     """Show a project's evaluation rounds and results, with the visitor's own status."""
     project, by = projects.project(code), get_actor_or_none()
-    courses = queries.courses(project.id) if project.state != "terminated" else []
+    rounds = queries.courses(project.id) if project.state != "terminated" else []
     entry = by.roll_entry(project.place_id) if by else None
-    mine = queries.mine(courses[0], by.id, entry) if by and entry and courses else None
+    own_status = queries.mine(rounds[0], by.id, entry) if by and entry and rounds else None
     return render_template(
         "supervision/evaluations/evaluation.html",
         project=project,
-        courses=[showing.course(one, now()) for one in courses],
-        mine=mine,
+        courses=[showing.course(round_, now()) for round_ in rounds],
+        mine=own_status,
         helps=may(by, "evaluation.record", project.place_id, project.path)
         and get_actor().id not in list_recused_people(project.id),
     )
@@ -64,14 +64,14 @@ def answer(code: str) -> Any:
 
 def _questions(project: Project, form: Answer, refused: Refused | None = None) -> str:
     """Render the evaluation form with any error. Raises `Refused` if the project has no evaluation."""
-    made = require_found(queries.newest(project.id), rules.NOT_ASKING)
+    latest = require_found(queries.newest(project.id), rules.NOT_ASKING)
     entry = get_actor().roll_entry(project.place_id)
     return render_template(
         "supervision/evaluations/evaluate.html",
         project=project,
-        asked=made,
+        asked=latest,
         form=form,
         extra=format_refusal_lines(refused),
-        open=made.closed_at is None and now() < made.closes_at,
-        answered=entry is not None and queries.has_answered(made.id, entry),
+        open=latest.closed_at is None and now() < latest.closes_at,
+        answered=entry is not None and queries.has_answered(latest.id, entry),
     )

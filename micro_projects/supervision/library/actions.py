@@ -60,10 +60,10 @@ def enter(project_id: int, now: datetime) -> None:
         )
     )
     db.session.flush()
-    words = similar_rules.weights(project.title, text.wish if text else "")
-    if words:
+    terms = similar_rules.weights(project.title, text.wish if text else "")
+    if terms:
         kinds = (project.kind, "")
-        rows = [{"term": term, "kind": kind, "project_id": project.id} for term in words for kind in kinds]
+        rows = [{"term": term, "kind": kind, "project_id": project.id} for term in terms for kind in kinds]
         db.session.execute(insert(PastTerm), rows)
 
 
@@ -84,9 +84,9 @@ def enter_missing(now: datetime) -> int:
     missing = queries.unlisted()
     for project_id in missing:
         enter(project_id, now)
-        made = queries.evaluated(project_id)
-        if made is not None:
-            judge(made)
+        evaluation = queries.evaluated(project_id)
+        if evaluation is not None:
+            judge(evaluation)
     return len(missing)
 
 
@@ -102,8 +102,8 @@ def write_lesson(by: Actor, project: Project, lesson: str, measure: Measure | No
     facts: dict[str, object] = {"lesson": lesson, "project": project.code}
     if measure:
         facts |= {"quantity": quantity(measure.quantity), "unit": measure.unit, "what": measure.what}
-    words = build_message(LEARNED, code=project.code, title=project.title, lesson=lesson)
-    disclose_about(project, "library.lesson", words, at=now, facts=facts)
+    message = build_message(LEARNED, code=project.code, title=project.title, lesson=lesson)
+    disclose_about(project, "library.lesson", message, at=now, facts=facts)
 
 
 def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
@@ -115,9 +115,11 @@ def copy(by: Actor, past: PastProject, cycle: Cycle, now: datetime) -> Proposal:
     text = redact_version(source.text) if source.text else None
     problem, wish = (or_blank(text.problem), or_blank(text.wish)) if text else ("", "")
     cost = min(past.spent, cycle.pack.cap(past.kind))
-    words = Text(past.title, problem, wish, "", "", past.kind, cost)
-    made = proposal_actions.draft(by, cycle, words, now)
-    made.copied_from_id = past.project_id
+    draft_text = Text(past.title, problem, wish, "", "", past.kind, cost)
+    proposal = proposal_actions.draft(by, cycle, draft_text, now)
+    proposal.copied_from_id = past.project_id
     db.session.flush()
-    journal.write_audit_entry(by, "library.copy", Subject("project", past.project_id), now, proposal=made.id)
-    return made
+    journal.write_audit_entry(
+        by, "library.copy", Subject("project", past.project_id), now, proposal=proposal.id
+    )
+    return proposal

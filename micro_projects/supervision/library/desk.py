@@ -14,7 +14,7 @@ LESSON = N_("项目“%(project)s”办完了：写一两句经验，给别的�
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a community worker's tasks to write lessons for evaluated projects that have none."""
-    paths = [h.path for h in actor.holdings if h.role == "worker"]
+    paths = [holding.path for holding in actor.holdings if holding.role == "worker"]
     if not paths:
         return []
     return [

@@ -33,14 +33,14 @@ class Lesson(Form):
 
     def validate(self, extra_validators: object = None) -> bool:
         """Validate the form, requiring item, quantity and unit to be all filled or all empty."""
-        fine = super().validate(extra_validators)
-        given = [self.what, self.quantity, self.unit]
-        empty = [field for field in given if not field.data]
+        is_valid = super().validate(extra_validators)
+        measure_fields = [self.what, self.quantity, self.unit]
+        empty = [field for field in measure_fields if not field.data]
         if len(empty) in (1, 2):
             for field in empty:
                 field.errors = [*field.errors, _("做了什么、数量、单位要填就都填。")]
             return False
-        return fine
+        return is_valid
 
     def measure(self) -> Measure | None:
         """Return the submitted item, unit and quantity, or None if they are blank."""

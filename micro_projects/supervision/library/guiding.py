@@ -11,8 +11,8 @@ from micro_projects.supervision.library import queries, rules
 
 def price_guidance(path: str, title: str, wish: str, kind: str) -> Markup:
     """Render the cost range of past projects similar to a proposal being written in the community at `path`."""
-    found = queries.alike(title, wish, kind, path)
-    told = rules.guidance(found, f"{title}\n{wish}")
+    similar = queries.alike(title, wish, kind, path)
+    guidance = rules.guidance(similar, f"{title}\n{wish}")
     return Markup(  # nosec B704 - a template of ours, escaped there
-        render_template("supervision/library/_guidance.html", told=told, path=path, quantity=quantity)
+        render_template("supervision/library/_guidance.html", told=guidance, path=path, quantity=quantity)
     )

@@ -29,9 +29,9 @@ def disclosed(ref: Subject, kind: str, sentence: Sentence, at: datetime) -> None
     if kind == "notice.E4":
         actions.enter(ref.id, at)
     elif kind == "notice.E5":
-        made = evaluations.newest(ref.id)
-        if made is not None:
-            actions.judge(made)
+        evaluation = evaluations.newest(ref.id)
+        if evaluation is not None:
+            actions.judge(evaluation)
 
 
 def project_links(project: Project, actor: Actor | None) -> list[tuple[str, str]]:

@@ -34,11 +34,11 @@ def list_newest(kind: str, place_id: int | None, before: int, limit: int) -> Seq
 
 def search(terms: Mapping[str, float], kind: str, place_id: int | None = None) -> Sequence[ImportedProject]:
     """Return the projects whose titles contain most of the weighted terms. A ledger has no other text to index."""
-    found = [
+    term_scores = [
         case((ImportedProject.title.icontains(term, autoescape=True), weight), else_=0)
         for term, weight in list(terms.items())[: similar_rules.MOST_TERMS]
     ]
-    score = reduce(add, found)
+    score = reduce(add, term_scores)
     query = _select_finished(kind, place_id).where(score > 0)
     return db.session.scalars(query.order_by(score.desc(), ImportedProject.id.desc()).limit(MOST)).all()
 

@@ -103,11 +103,14 @@ def search(words: str, kind: str = "", place_id: int | None = None) -> list[List
 
     Text without indexable terms is matched against titles.
     """
-    mine = similar_rules.weights(words, "")
-    if mine:
-        rows = _candidates(mine, kind, place_id)
-        texts = [similar_rules.Text(r.past.project_id, r.past.title, r.past.wish) for r in rows.values()]
-        return [rows[key] for _likeness, key in similar_rules.ranked(mine, texts)]
+    weights = similar_rules.weights(words, "")
+    if weights:
+        rows = _candidates(weights, kind, place_id)
+        texts = [
+            similar_rules.Text(entry.past.project_id, entry.past.title, entry.past.wish)
+            for entry in rows.values()
+        ]
+        return [rows[key] for _likeness, key in similar_rules.ranked(weights, texts)]
     query = _narrowed(_listed(), kind, place_id).where(PastProject.title.icontains(words, autoescape=True))
     rows_found = db.session.execute(query.order_by(PastProject.project_id.desc()).limit(MOST))
     return [Listed(*row) for row in rows_found]
@@ -115,37 +118,40 @@ def search(words: str, kind: str = "", place_id: int | None = None) -> list[List
 
 def alike(title: str, wish: str, kind: str, path: str) -> list[Past]:
     """Return the past projects of this kind most similar to a proposal's text, those in the area `path` first."""
-    mine = similar_rules.weights(title, wish)
-    rows = _candidates(mine, kind, None) if mine else {}
-    texts = [similar_rules.Text(r.past.project_id, r.past.title, r.past.wish) for r in rows.values()]
-    found = {key: _past(row) for key, row in rows.items()}
+    weights = similar_rules.weights(title, wish)
+    rows = _candidates(weights, kind, None) if weights else {}
+    texts = [
+        similar_rules.Text(entry.past.project_id, entry.past.title, entry.past.wish)
+        for entry in rows.values()
+    ]
+    prices = {key: _past(row) for key, row in rows.items()}
     # Negative keys cannot clash with project ids, and lose ties against projects that were verified here.
-    for number, one in enumerate(imported_queries.list_prices(mine, kind) if mine else (), 1):
-        found[-number] = one
-        texts.append(similar_rules.Text(-number, one.title, ""))
-    best = similar_rules.most_alike(mine, texts, most=rules.SHOWN)
-    return sorted((found[key] for key in best), key=lambda one: not one.path.startswith(path))
+    for number, price in enumerate(imported_queries.list_prices(weights, kind) if weights else (), 1):
+        prices[-number] = price
+        texts.append(similar_rules.Text(-number, price.title, ""))
+    best = similar_rules.most_alike(weights, texts, most=rules.SHOWN)
+    return sorted((prices[key] for key in best), key=lambda price: not price.path.startswith(path))
 
 
-def _past(one: Listed) -> Past:
+def _past(entry: Listed) -> Past:
     """Convert a library entry to the form used for price guidance."""
-    row = one.past
-    return Past(one.code, row.title, row.unit, row.quantity, row.spent, row.path, row.in_use_on.year)
+    row = entry.past
+    return Past(entry.code, row.title, row.unit, row.quantity, row.spent, row.path, row.in_use_on.year)
 
 
-def _candidates(mine: dict[str, float], kind: str, place_id: int | None) -> dict[int, Listed]:
-    """Return, by id, the past projects that share the rarest of the weighted search terms `mine`."""
+def _candidates(weights: dict[str, float], kind: str, place_id: int | None) -> dict[int, Listed]:
+    """Return, by id, the past projects that share the rarest of the weighted search terms `weights`."""
 
-    def having(term: str) -> Select[int]:
+    def select_by_term(term: str) -> Select[int]:
         """Build the query for ids of past projects that contain a term, within the kind and community filters."""
         query = select(PastTerm.project_id.label("id")).where(PastTerm.term == term, PastTerm.kind == kind)
         if place_id:
-            there = PastProject.project_id == PastTerm.project_id
-            query = query.join(PastProject, there).where(PastProject.place_id == place_id)
+            same_project = PastProject.project_id == PastTerm.project_id
+            query = query.join(PastProject, same_project).where(PastProject.place_id == place_id)
         return query
 
-    known = similar_queries.frequencies(having, list(mine)[: similar_rules.MOST_TERMS])
-    ids = similar_queries.candidates(having, similar_rules.rarest(known))
+    term_counts = similar_queries.frequencies(select_by_term, list(weights)[: similar_rules.MOST_TERMS])
+    ids = similar_queries.candidates(select_by_term, similar_rules.rarest(term_counts))
     rows = db.session.execute(_listed().where(PastProject.project_id.in_(ids))) if ids else ()
     return {row[0].project_id: Listed(*row) for row in rows}
 
@@ -211,8 +217,10 @@ def measured(proposal_id: int) -> rules.Measure | None:
 
 def unlisted() -> list[int]:
     """Return the ids of settled projects that have no library entry."""
-    there = select(PastProject.project_id)
-    return list(db.session.scalars(select(Settlement.project_id).where(Settlement.project_id.not_in(there))))
+    listed_ids = select(PastProject.project_id)
+    return list(
+        db.session.scalars(select(Settlement.project_id).where(Settlement.project_id.not_in(listed_ids)))
+    )
 
 
 def evaluated(project_id: int) -> Evaluation | None:

@@ -55,10 +55,10 @@ class Measure(NamedTuple):
 
 def measure(items: Iterable[Item]) -> Measure | None:
     """Return the measure of the costliest estimate line with a countable unit; None if all are lump sums."""
-    counted = [one for one in items if one.unit not in LUMPS]
-    if not counted:
+    countable = [item for item in items if item.unit not in LUMPS]
+    if not countable:
         return None
-    main = max(counted, key=lambda one: one.amount.fen)
+    main = max(countable, key=lambda item: item.amount.fen)
     return Measure(main.item, main.unit, main.quantity)
 
 
@@ -116,43 +116,47 @@ def guidance(found: Sequence[Past], text: str) -> Guidance | None:
     if not found:
         return None
     past = found[:SHOWN]
-    costs = [one.cost.fen for one in past]
-    units = Counter(one.unit for one in past if one.quantity)
+    costs = [project.cost.fen for project in past]
+    units = Counter(project.unit for project in past if project.quantity)
     unit, shared = units.most_common(1)[0] if units else ("", 0)
-    prices = [p.fen for one in past if one.unit == unit and (p := each(one.cost, one.quantity)) is not None]
-    counts = shared >= min(ENOUGH, len(past))
+    prices = [
+        price.fen
+        for project in past
+        if project.unit == unit and (price := each(project.cost, project.quantity)) is not None
+    ]
+    has_common_unit = shared >= min(ENOUGH, len(past))
     return Guidance(
         past,
         Money(min(costs)),
         Money(max(costs)),
-        unit if counts else "",
-        Money(min(prices)) if counts else None,
-        Money(max(prices)) if counts else None,
-        number_of(text, unit) if counts else None,
+        unit if has_common_unit else "",
+        Money(min(prices)) if has_common_unit else None,
+        Money(max(prices)) if has_common_unit else None,
+        number_of(text, unit) if has_common_unit else None,
     )
 
 
-_DIGITS = {char: n for n, char in enumerate("零一二三四五六七八九")} | {"两": 2}  # zh only
+_DIGITS = {char: digit for digit, char in enumerate("零一二三四五六七八九")} | {"两": 2}  # zh only
 _POWERS = {"十": 10, "百": 100, "千": 1000}  # zh only
 _NUMBER = r"(\d+(?:,\d{3})*(?:\.\d{1,3})?|(?<!\d)[零一二两三四五六七八九十百千万]+)\s*"  # zh only
 
 
 def number_of(text: str, unit: str) -> int | None:
     """Return the first quantity of `unit` in the text (“装四张”, “10 张”, “180米”), in thousandths, or None."""
-    met = re.search(_NUMBER + re.escape(unit), text)
-    if met is None or "万" in met[1]:  # zh only
+    match = re.search(_NUMBER + re.escape(unit), text)
+    if match is None or "万" in match[1]:  # zh only
         return None
-    typed = met[1].replace(",", "")
-    if typed[0].isdigit():
-        whole, _, part = typed.partition(".")
-        return int(whole[:9]) * 1000 + int(part.ljust(3, "0") or 0) or None
-    return _chinese(typed) * 1000 or None
+    numeral = match[1].replace(",", "")
+    if numeral[0].isdigit():
+        integer_part, _, decimals = numeral.partition(".")
+        return int(integer_part[:9]) * 1000 + int(decimals.ljust(3, "0") or 0) or None
+    return _chinese(numeral) * 1000 or None
 
 
-def _chinese(written: str) -> int:
+def _chinese(numeral: str) -> int:
     """Parse a Chinese numeral up to 9,999, such as 四, 十二 or 一百零五."""
     total = digit = 0
-    for char in written:
+    for char in numeral:
         if char in _POWERS:
             total += (digit or 1) * _POWERS[char]
             digit = 0

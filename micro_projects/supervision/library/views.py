@@ -39,9 +39,12 @@ from micro_projects.web.transactions import begin_create
 def search(words: str = "") -> Any:
     """Show past projects matching the ``q``, ``kind`` and ``place`` arguments, or the newest."""
     words, kind = clean_line(request.args.get("q", "")[:MOST_TYPED]), request.args.get("kind", "")
-    kind, there = kind if kind in KINDS else "", {p.code: p for p in places.communities()}
-    place = there.get(request.args.get("place", ""))
-    rows, more = queries.search(words, kind, place.id if place else None) if words else [], ""
+    kind, communities = (
+        kind if kind in KINDS else "",
+        {community.code: community for community in places.communities()},
+    )
+    place = communities.get(request.args.get("place", ""))
+    rows, next_url = queries.search(words, kind, place.id if place else None) if words else [], ""
     if not words:
         page = paging.page(
             queries.newest(kind, place.id if place else None, paging.after_id(), paging.SIZE + 1),
@@ -50,29 +53,29 @@ def search(words: str = "") -> Any:
         rows = list(page.rows)
         if page.next_key:
             code = place.code if place else None
-            more = url_for("library.search", after=page.next_key, kind=kind or None, place=code)
+            next_url = url_for("library.search", after=page.next_key, kind=kind or None, place=code)
     return render_template(
         "supervision/library/search.html",
         rows=[] if "imported" in request.args else rows,
         **_list_imported(words, kind, place),
-        communities={one.id: one for one in there.values()},
+        communities={community.id: community for community in communities.values()},
         words=words,
         kind=kind,
         kinds=KINDS,
         place=place,
-        places=places.choices(list(there.values()), get_place_name),
-        next_url=more,
+        places=places.choices(list(communities.values()), get_place_name),
+        next_url=next_url,
         quantity=quantity,
         each=rules.each,
         verdicts=VERDICTS,
     )
 
 
-def _list_imported(words: str, kind: str, place: Place | None) -> dict[str, Any]:
+def _list_imported(search_text: str, kind: str, place: Place | None) -> dict[str, Any]:
     """Return the matching imported projects and their next page, which ``?imported`` shows alone."""
-    place_id, more = place.id if place else None, ""
-    if words:
-        rows = imported_queries.search(weights(words, "") or {words: 1}, kind, place_id)
+    place_id, next_url = place.id if place else None, ""
+    if search_text:
+        rows = imported_queries.search(weights(search_text, "") or {search_text: 1}, kind, place_id)
     elif paging.after_id() and "imported" not in request.args:
         rows = ()
     else:
@@ -82,14 +85,14 @@ def _list_imported(words: str, kind: str, place: Place | None) -> dict[str, Any]
         )
         rows = page.rows
         if page.next_key:
-            more = url_for(
+            next_url = url_for(
                 "library.search",
                 imported=1,
                 after=page.next_key,
                 kind=kind or None,
                 place=place and place.code,
             )
-    return {"imported": rows, "more_imported": more}
+    return {"imported": rows, "more_imported": next_url}
 
 
 @bp.get("/library/<code>")
@@ -101,20 +104,20 @@ def past(code: str) -> Any:
 
 def _past(code: str, refused: Refused | None = None) -> Any:
     """Return a past project's page with any error, and the HTTP status."""
-    one, by = queries.past(code), get_actor_or_none()
-    text = queries.source(one.past.project_id).text if one.past.any_withheld else None
+    entry, by = queries.past(code), get_actor_or_none()
+    text = queries.source(entry.past.project_id).text if entry.past.any_withheld else None
     page = render_template(
         "supervision/library/past.html",
-        past=one.past,
-        wish=redact_version(text).wish if text else one.past.wish,
+        past=entry.past,
+        wish=redact_version(text).wish if text else entry.past.wish,
         code=code,
-        place=one.place,
+        place=entry.place,
         whole=page_queries.load_project_page(code),
         kinds=KINDS,
         verdicts=VERDICTS,
-        quantity=quantity(one.past.quantity) if one.past.quantity else "",
-        each=rules.each(one.past.spent, one.past.quantity),
-        writes=may(by, "library.write_lesson", one.past.place_id, one.past.path),
+        quantity=quantity(entry.past.quantity) if entry.past.quantity else "",
+        each=rules.each(entry.past.spent, entry.past.quantity),
+        writes=may(by, "library.write_lesson", entry.past.place_id, entry.past.path),
         signed_in=by is not None,
         copies=by is not None and bool(by.rolls),
         refused=format_refusal_lines(refused),
@@ -135,12 +138,12 @@ def lesson(code: str) -> Any:
 
 def _lesson(code: str, form: Lesson, refused: Refused | None = None) -> str:
     """Check permission and render the lesson form with any error."""
-    one = queries.past(code)
-    permit(get_actor(), "library.write_lesson", one.past.place_id, one.past.path)
-    record_version(_written(one.past))
+    entry = queries.past(code)
+    permit(get_actor(), "library.write_lesson", entry.past.place_id, entry.past.path)
+    record_version(_written(entry.past))
     return render_template(
         "supervision/library/lesson.html",
-        past=one.past,
+        past=entry.past,
         code=code,
         form=form,
         extra=format_refusal_lines(refused),
@@ -160,14 +163,14 @@ def write_lesson(code: str) -> Any:
     """Save and publish the submitted lesson, then redirect to the library entry."""
     form = Lesson()
 
-    def do(at: datetime) -> None:
+    def save_lesson(at: datetime) -> None:
         """Save the lesson, unless it has changed since the form was shown."""
         require_unchanged(_written(queries.past(code).past))
         actions.write_lesson(get_actor(), projects.project(code), form.lesson.data, form.measure(), at)
 
     return handle_form(
         form,
-        do,
+        save_lesson,
         lambda refused: _lesson(code, form, refused),
         url_for("library.past", code=code),
         within=publish,
@@ -185,7 +188,7 @@ def copy(code: str) -> Any:
             by, row, require_found(queries.cycle_for(by.rolls[0].place_id, at), rules.NO_CYCLE), at
         ),
         lambda refused: _past(code, refused),
-        lambda made: url_for("proposals.edit", code=made.code),
+        lambda proposal: url_for("proposals.edit", code=proposal.code),
         within=begin_create,
     )
 
@@ -197,9 +200,9 @@ def costs(place: str) -> Any:
     title, wish = (request.args.get(name, "")[:MOST_TYPED] for name in ("title", "wish"))
     kind = request.args.get("kind", "")
     community = places.place(place)
-    told = price_guidance(
+    html = price_guidance(
         community.path, clean_line(title), clean_paragraphs(wish), kind if kind in KINDS else ""
     )
-    answer = current_app.make_response(str(told) if title.strip() else "")
-    answer.headers["Cache-Control"] = "private, no-store"
-    return answer
+    response = current_app.make_response(str(html) if title.strip() else "")
+    response.headers["Cache-Control"] = "private, no-store"
+    return response

@@ -26,21 +26,27 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     items = []
     if actor.roles & {"worker", "moderator"}:
         items += [
-            DeskItem(LOT, "oversight.lot", {"code": p.code}, p.call.lot_due_at, {"title": p.title})
-            for p in desk_queries.lots_to_prepare(actor, now)
+            DeskItem(
+                LOT,
+                "oversight.lot",
+                {"code": project.code},
+                project.call.lot_due_at,
+                {"title": project.title},
+            )
+            for project in desk_queries.lots_to_prepare(actor, now)
         ]
     if "supervisor" in actor.roles or (actor.rolls and not actor.is_bound_by(rules.NOT_FREE)):
-        items += [_own(p) for p in desk_queries.own_projects(actor, now)]
+        items += [_own(project) for project in desk_queries.own_projects(actor, now)]
     if actor.roles:
         items += [
             DeskItem(
-                _name_task(f, actor) if own else CHASE,
+                _name_task(finding, actor) if is_own else CHASE,
                 "oversight.finding",
-                {"code": f.code},
-                f.due_at,
-                {"code": f.code},
+                {"code": finding.code},
+                finding.due_at,
+                {"code": finding.code},
             )
-            for f, own in desk_queries.list_finding_tasks(actor, now)
+            for finding, is_own in desk_queries.list_finding_tasks(actor, now)
         ]
     return items
 
@@ -52,8 +58,10 @@ def _name_task(finding: Finding, actor: Actor) -> str:
     return REVIEW if finding.raised_by == actor.id else TAKEN_OVER
 
 
-def _own(p: desk_queries.OfProject) -> DeskItem:
+def _own(project: desk_queries.OfProject) -> DeskItem:
     """Build the task to visit a project the user supervises, or to volunteer for its open call."""
-    if p.serves:
-        return DeskItem(SERVE, "oversight.tasks_page", {}, None, {"title": p.title})
-    return DeskItem(CALL, "oversight.call", {"code": p.code}, p.call.consent_until, {"title": p.title})
+    if project.serves:
+        return DeskItem(SERVE, "oversight.tasks_page", {}, None, {"title": project.title})
+    return DeskItem(
+        CALL, "oversight.call", {"code": project.code}, project.call.consent_until, {"title": project.title}
+    )

@@ -83,7 +83,7 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
     answered = select(Consent.person_id).where(
         Consent.project_id == Supervision.project_id, Consent.person_id == actor.id
     )
-    called = and_(
+    can_volunteer = and_(
         Supervision.consent_until > now,
         SubjectRow.place_id.in_([roll.place_id for roll in actor.rolls]),
         ~answered.exists(),
@@ -91,12 +91,12 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
         | select(Proposal.id).where(Proposal.id == Project.proposal_id, apart_from(actor.id)).exists(),
     )
     if "supervisor" in actor.roles:
-        called &= _seats_of(actor.id) < Supervision.load
+        can_volunteer &= _seats_of(actor.id) < Supervision.load
     return (
         select(SubjectRow.code, Project.title, Supervision, serves.exists())
         .join(Project, Project.id == Supervision.project_id)
         .join(SubjectRow, SubjectRow.id == Supervision.project_id)
-        .where(or_(and_(serves.exists(), ~has_interest(actor.id)), called))
+        .where(or_(and_(serves.exists(), ~has_interest(actor.id)), can_volunteer))
         .order_by(Supervision.consent_until)
         .limit(MOST)
     )
@@ -104,10 +104,10 @@ def _own_projects(actor: Actor, now: datetime) -> Executable:
 
 def _seats_of(person_id: int) -> ScalarSelect[int]:
     """Return a subquery counting the unfinished projects that a person supervises."""
-    seat, its = get_alias(Supervisor, "seat"), get_alias(Project, "its")
-    query = select(func.count()).select_from(seat).join(its, its.id == seat.project_id)
+    seat, project = get_alias(Supervisor, "seat"), get_alias(Project, "its")
+    query = select(func.count()).select_from(seat).join(project, project.id == seat.project_id)
     query = query.where(
-        seat.person_id == person_id, seat.state == "serving", its.state.not_in(PROJECT.finals)
+        seat.person_id == person_id, seat.state == "serving", project.state.not_in(PROJECT.finals)
     )
     return query.scalar_subquery()
 
@@ -127,11 +127,11 @@ def list_finding_tasks(actor: Actor, now: datetime) -> list[tuple[Finding, bool]
 def _findings(actor: Actor, today: date, now: datetime) -> Executable:
     """Build the query for `list_finding_tasks`."""
     to_review = review_queries.waits_for(actor.id, today) if actor.roles & RAISED_AS.keys() else false()
-    own = or_(_awaits_answer(actor), to_review)
+    awaits_actor = or_(_awaits_answer(actor), to_review)
     to_chase = and_(Finding.due_at <= now, in_or_below(SubjectRow.path, actor.paths(*SUPERIORS)))
-    is_own = case((own, 1), else_=0).label("own")
+    is_own = case((awaits_actor, 1), else_=0).label("own")
     query = select(Finding, is_own).join(SubjectRow, SubjectRow.id == Finding.id)
-    query = query.where(Finding.state.in_(("raised", "answered")), or_(own, to_chase))
+    query = query.where(Finding.state.in_(("raised", "answered")), or_(awaits_actor, to_chase))
     return query.order_by(is_own.desc(), Finding.due_at).limit(MOST)
 
 

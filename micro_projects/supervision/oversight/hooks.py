@@ -59,20 +59,25 @@ def supervisors(project_id: int) -> set[int]:
 def describe(ids: Sequence[int]) -> dict[int, Described]:
     """Return the title and URL of each finding, by id."""
     rows = db.session.scalars(select(Finding).where(Finding.id.in_(ids)))
-    return {f.id: Described(_("发现事项%(code)s", code=f.code), f"/findings/{f.code}") for f in rows}
+    return {
+        finding.id: Described(_("发现事项%(code)s", code=finding.code), f"/findings/{finding.code}")
+        for finding in rows
+    }
 
 
 def payment_holds(project_id: int) -> list[str]:
     """Return a translated explanation of each active hold on a project's payments."""
     return [
         _(
-            HOLDS[f.state],
-            finding=f.code,
-            text=f.told if len(f.told) <= SHORT else f"{f.told[:SHORT]}…",
-            due=last_minute(f.due_at),
-            holder=_(rules.REVIEWERS[review_queries.turn(f, now())]) if f.state == "answered" else "",
+            HOLDS[finding.state],
+            finding=finding.code,
+            text=finding.told if len(finding.told) <= SHORT else f"{finding.told[:SHORT]}…",
+            due=last_minute(finding.due_at),
+            holder=_(rules.REVIEWERS[review_queries.turn(finding, now())])
+            if finding.state == "answered"
+            else "",
         )
-        for f in finding_queries.holds(project_id)
+        for finding in finding_queries.holds(project_id)
     ]
 
 
@@ -107,16 +112,16 @@ def project_defects(project_id: int) -> list[Defect]:
     rows = finding_queries.open_rows(project_id)
     contract = projects.contract(project_id) if rows and projects.by_id(project_id).retention_until else None
     last = finding_queries.last_chances(rows)
-    since = {f.id: _to_mend_since(f, contract, last.get(f.id)) for f in rows}
+    since = {finding.id: _to_mend_since(finding, contract, last.get(finding.id)) for finding in rows}
     return [
         Defect(
-            f.id,
-            _("发现事项%(code)s", code=f.code),
-            f"/findings/{f.code}",
-            since[f.id],
-            reported_at=f.raised_at,
+            finding.id,
+            _("发现事项%(code)s", code=finding.code),
+            f"/findings/{finding.code}",
+            since[finding.id],
+            reported_at=finding.raised_at,
         )
-        for f in rows
+        for finding in rows
     ]
 
 
@@ -139,15 +144,15 @@ def project_findings(project_id: int) -> list[dict[str, Any]]:
     """Return a project's findings as template rows."""
     return [
         {
-            "title": _(rules.SEVERITIES[f.severity]),
-            "text": f.told,
-            "url": f"/findings/{f.code}",
-            "at": f.raised_at,
-            "by": _(rules.RAISED_AS[f.raised_as]),
-            "state": _(FINDING_STATES[f.state]),
-            "tone": FINDING_TONES[f.state],
+            "title": _(rules.SEVERITIES[finding.severity]),
+            "text": finding.told,
+            "url": f"/findings/{finding.code}",
+            "at": finding.raised_at,
+            "by": _(rules.RAISED_AS[finding.raised_as]),
+            "state": _(FINDING_STATES[finding.state]),
+            "tone": FINDING_TONES[finding.state],
         }
-        for f, _name in finding_queries.of_subject(project_id)
+        for finding, _name in finding_queries.of_subject(project_id)
     ]
 
 

@@ -32,8 +32,8 @@ def make(code: str, size: int | None = None) -> Iterator[bytes]:
 
     It uses the newest checkpoint or the one at `size`. An invalid request raises `Refused` before streaming starts.
     """
-    about = queries.scope(code)
-    return stream(about, queries.heads(about, size))
+    scope = queries.scope(code)
+    return stream(scope, queries.heads(scope, size))
 
 
 def stream(about: Scope, heads: list[Head]) -> Iterator[bytes]:
@@ -44,37 +44,37 @@ def stream(about: Scope, heads: list[Head]) -> Iterator[bytes]:
 
 def tag(about: Scope, heads: list[Head]) -> str:
     """Return a bundle's ETag from its scope, checkpoints, last redaction and verifier source, without building it."""
-    said = [about.of, str(queries.last_redaction()), _program()]
-    said += [f"{head.log.code} {head.checkpoint.size} {head.checkpoint.root.hex()}" for head in heads]
-    return hashlib.sha256("\n".join(said).encode()).hexdigest()[:32]
+    parts = [about.of, str(queries.last_redaction()), _program()]
+    parts += [f"{head.log.code} {head.checkpoint.size} {head.checkpoint.root.hex()}" for head in heads]
+    return hashlib.sha256("\n".join(parts).encode()).hexdigest()[:32]
 
 
 @cache
 def _program() -> str:
     """Return a hash of the code shipped in bundles: `check.html` and the verifier."""
-    shipped = hashlib.sha256(checking.page_bytes())
+    digest = hashlib.sha256(checking.page_bytes())
     for path, body in shipping.source_files().items():
-        shipped.update(path.encode() + body)
-    return shipped.hexdigest()
+        digest.update(path.encode() + body)
+    return digest.hexdigest()
 
 
-def _listed(about: Scope, heads: list[Head]) -> Files:
+def _listed(scope: Scope, heads: list[Head]) -> Files:
     """Yield (path, content) for every file in the bundle.
 
     The manifest follows the files it lists, except for the verifier's, which are hashed in advance.
     """
     hashes: dict[str, str] = {}
     verifier = {f"verifier/{path}": body for path, body in sorted(shipping.source_files().items())}
-    for path, body in _files(about, heads):
+    for path, body in _files(scope, heads):
         hashes[path] = hashlib.sha256(body).hexdigest()
         yield path, body
     queries.still_covered(heads[-1])
     hashes |= {path: hashlib.sha256(body).hexdigest() for path, body in verifier.items()}
-    yield "manifest.json", canonical.dump(_manifest(about, heads, hashes))
+    yield "manifest.json", canonical.dump(_manifest(scope, heads, hashes))
     yield from verifier.items()
 
 
-def _manifest(about: Scope, heads: list[Head], hashes: dict[str, str]) -> canonical.Value:
+def _manifest(scope: Scope, heads: list[Head], hashes: dict[str, str]) -> canonical.Value:
     """Return the content of `manifest.json`: file hashes, checkpoints, scope and format version."""
     return {
         "files": {path: hashes[path] for path in sorted(hashes)},
@@ -82,51 +82,51 @@ def _manifest(about: Scope, heads: list[Head], hashes: dict[str, str]) -> canoni
             head.log.code: {"root": head.checkpoint.root.hex(), "size": head.checkpoint.size}
             for head in heads
         },
-        "of": about.of,
+        "of": scope.of,
         "v": VERSION,
     }
 
 
-def _files(about: Scope, heads: list[Head]) -> Files:
+def _files(scope: Scope, heads: list[Head]) -> Files:
     """Yield (path, content) for the bundle's files other than the manifest and verifier, in path order."""
     yield "check.html", checking.page_bytes()
-    for name, body in sorted(_data(about, heads).items()):
+    for name, body in sorted(_data(scope, heads).items()):
         yield f"data/{name}", body
-    yield "index.html", reading.page(about, heads)
+    yield "index.html", reading.page(scope, heads)
     for head in sorted(heads, key=lambda head: head.log.code):
-        for path, body in _log(about, head):
+        for path, body in _log(scope, head):
             yield f"logs/{head.log.code}/{path}", body
 
 
-def _data(about: Scope, heads: list[Head]) -> dict[str, bytes]:
+def _data(scope: Scope, heads: list[Head]) -> dict[str, bytes]:
     """Return the open data files for the bundle's entries by name, exactly as the verifier regenerates them."""
-    sizes, guests = queries.sizes(heads), [queries.guests(about, head) for head in heads]
-    if about.project is None:
-        return producing.files(about.place.code, about.year, sizes, guests)
-    return producing.files_of_project(about.project, sizes, guests) if about.born else {}
+    sizes, session_conditions = queries.sizes(heads), [queries.guests(scope, head) for head in heads]
+    if scope.project is None:
+        return producing.files(scope.place.code, scope.year, sizes, session_conditions)
+    return producing.files_of_project(scope.project, sizes, session_conditions) if scope.born else {}
 
 
-def _log(about: Scope, head: Head) -> Files:
+def _log(scope: Scope, head: Head) -> Files:
     """Yield (path, content) for one log's files in an evidence bundle: checkpoint, entries, keys, attachments,
     proofs and tiles.
     """
-    code, inside = head.log.code, queries.upto(about, head)
+    code, in_scope = head.log.code, queries.upto(scope, head)
     if head.checkpoint.size:
         yield "checkpoint", head.checkpoint.note.encode()
-    for entry, parts in machine_form.read(head.log.id, inside, as_text=True):
+    for entry, parts in machine_form.read(head.log.id, in_scope, as_text=True):
         yield (
             f"disclosures/{entry.index}.json",
             machine_form.form(code, entry, parts, f"parts/{entry.index}"),
         )
-    if shown := handovers.within(head.log, head.checkpoint.size):
-        yield "handovers.json", handovers.written(shown)
-    if keys := [note.Verifier(head.log.origin, public) for public in head.keys]:
+    if key_rotations := handovers.within(head.log, head.checkpoint.size):
+        yield "handovers.json", handovers.written(key_rotations)
+    if keys := [note.Verifier(head.log.origin, public_key) for public_key in head.keys]:
         yield "key", "".join(f"{key.line}\n" for key in keys).encode()
-    for part in queries.files(about, head, sorted(machine_form.TEXTS)):
+    for part in queries.files(scope, head, sorted(machine_form.TEXTS)):
         yield f"parts/{part.index}/{part.name}", part.body or b""
     tree = Tree(queries.leaves(head))
     root = tree.root.hex()
-    for index in queries.indices(about, head):
+    for index in queries.indices(scope, head):
         if index < tree.size:  # unsigned entries are listed by the successor log instead
             yield f"proofs/{index}.json", _proof(code, index, tree, root)
     yield from tree.tiles()
@@ -134,7 +134,7 @@ def _log(about: Scope, head: Head) -> Files:
 
 def _proof(code: str, index: int, tree: Tree, root: str) -> bytes:
     """Return an entry's inclusion proof as JSON, in the format of `/log/<log>/proof/inclusion`."""
-    told = {
+    payload = {
         "index": index,
         "leaf": tree.node(0, index).hex(),
         "log": code,
@@ -142,4 +142,4 @@ def _proof(code: str, index: int, tree: Tree, root: str) -> bytes:
         "root": root,
         "size": tree.size,
     }
-    return json.dumps(told, separators=(",", ":")).encode() + b"\n"
+    return json.dumps(payload, separators=(",", ":")).encode() + b"\n"

@@ -39,5 +39,7 @@ MESSAGES = {
 def check_bundle() -> str:
     """Show the page. The chosen file never reaches the server."""
     english = language() == "en"
-    own = {key: in_english(text) if english else text for key, text in MESSAGES.items()}
-    return render_template("disclosure/check_bundle.html", messages=printed.words(language()) | own)
+    bundle_messages = {key: in_english(text) if english else text for key, text in MESSAGES.items()}
+    return render_template(
+        "disclosure/check_bundle.html", messages=printed.words(language()) | bundle_messages
+    )

@@ -28,19 +28,21 @@ def evidence(code: str, output: Path, size: int | None) -> None:
     CODE is a project or proposal code, or PLACE/YEAR. Witness cosignatures are written next to it, in
     FILE.zip.cosignatures.
     """
-    about = queries.scope(code)
-    heads = queries.heads(about, size)
-    part = output.with_name(f"{output.name}.part")
-    with part.open("wb") as file:
-        for piece in bundle.stream(about, heads):
-            file.write(piece)
-    part.replace(output)
+    scope = queries.scope(code)
+    heads = queries.heads(scope, size)
+    partial_path = output.with_name(f"{output.name}.part")
+    with partial_path.open("wb") as file:
+        for chunk in bundle.stream(scope, heads):
+            file.write(chunk)
+    partial_path.replace(output)
     newest = heads[-1]
-    lines = [c.line for c in log_queries.cosignatures(newest.log.id, newest.checkpoint.size)]
-    beside = output.with_name(f"{output.name}.cosignatures")
-    beside.unlink(missing_ok=True)  # cosignatures of another checkpoint would not match
+    lines = [
+        cosignature.line for cosignature in log_queries.cosignatures(newest.log.id, newest.checkpoint.size)
+    ]
+    cosignatures_path = output.with_name(f"{output.name}.cosignatures")
+    cosignatures_path.unlink(missing_ok=True)  # cosignatures of another checkpoint would not match
     if lines:
-        beside.write_text("".join(lines), "utf-8")
+        cosignatures_path.write_text("".join(lines), "utf-8")
     click.echo(f"{output}: {output.stat().st_size:,} bytes, {newest.log.code} {newest.checkpoint.size}")
 
 

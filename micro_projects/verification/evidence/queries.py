@@ -63,8 +63,8 @@ def scope(code: str) -> Scope:
     )
     place, slash, year = code.partition("/")
     if slash:
-        named = and_(Place.code == place, SubjectRow.code == f"{place}-{as_typed(year) or year}")
-        rows = db.session.execute(query.where(SubjectRow.kind == "cycle", named)).all()
+        matches_code = and_(Place.code == place, SubjectRow.code == f"{place}-{as_typed(year) or year}")
+        rows = db.session.execute(query.where(SubjectRow.kind == "cycle", matches_code)).all()
     else:
         require(not POOL_CODE.fullmatch(code), NO_SUCH)  # it enters the log only with its batch
         kinds = ("proposal", "project")
@@ -72,8 +72,8 @@ def scope(code: str) -> Scope:
             query.where(SubjectRow.code == code, SubjectRow.kind.in_(kinds)).order_by(SubjectRow.id)
         ).all()
     row = require_found(rows[0] if rows else None, NO_SUCH)
-    born = any(other[0] == "project" for other in rows)
-    return Scope(code, row[1], make_slug(row[2], row[4]), row[3], None if slash else code, born)
+    is_project = any(other[0] == "project" for other in rows)
+    return Scope(code, row[1], make_slug(row[2], row[4]), row[3], None if slash else code, is_project)
 
 
 class Head(NamedTuple):
@@ -105,13 +105,15 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
     Takes four queries, plus two for a log that ended unsigned; a never-signed log has size 0. Raises `Refused` if
     nothing of the cycle is signed, there is no checkpoint at `size`, or a redaction came after it.
     """
-    every = get_alias(LogCheckpoint, "every")
-    newest = select(func.max(every.size)).where(every.log_id == Log.id).scalar_subquery()
-    inside = select(LogEntry.index).where(LogEntry.log_id == Log.id, within(about)).exists()
+    any_checkpoint = get_alias(LogCheckpoint, "every")
+    newest_size = (
+        select(func.max(any_checkpoint.size)).where(any_checkpoint.log_id == Log.id).scalar_subquery()
+    )
+    has_entries = select(LogEntry.index).where(LogEntry.log_id == Log.id, within(about)).exists()
     query = (
         select(Log, LogCheckpoint)
-        .outerjoin(LogCheckpoint, and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest))
-        .where(inside)
+        .outerjoin(LogCheckpoint, and_(LogCheckpoint.log_id == Log.id, LogCheckpoint.size == newest_size))
+        .where(has_entries)
         .order_by(Log.id)
     )
     rows = [(row[0], _or_empty(row[0], row[1])) for row in db.session.execute(query)]
@@ -124,44 +126,52 @@ def heads(about: Scope, size: int | None = None) -> list[Head]:
             log,
             require_found(db.session.get(LogCheckpoint, (log.id, within_reach(size) or -1)), NO_SIZE),
         )
-    log_id, redacted = _last_redaction()
-    covered = (log_id, redacted) < (rows[-1][0].id, rows[-1][1].size)
+    log_id, redaction_index = _last_redaction()
+    covered = (log_id, redaction_index) < (rows[-1][0].id, rows[-1][1].size)
     require(covered or size is not None, NOT_SIGNED)
-    require(covered, BEFORE_REDACTION, least=redacted + 1)
+    require(covered, BEFORE_REDACTION, least=redaction_index + 1)
     require(_begun(about, rows[-1][1]), NOTHING_YET)
     keys = db.session.scalars(select(LogKey).where(LogKey.log_id.in_([log.id for log, _ in rows]))).all()
-    made = [Head(log, signed, [key.public for key in keys if _signs(key, signed)]) for log, signed in rows]
-    proven = made[-1:]
-    for head in reversed(made[:-1]):
-        named = _Named(*head) if _is_named(head, proven[0].log) else head
-        if named.size:
-            proven.insert(0, named)
+    all_heads = [
+        Head(log, checkpoint, [key.public for key in keys if _signs(key, checkpoint)])
+        for log, checkpoint in rows
+    ]
+    proven = all_heads[-1:]
+    for head in reversed(all_heads[:-1]):
+        provable_head = _Named(*head) if _is_named(head, proven[0].log) else head
+        if provable_head.size:
+            proven.insert(0, provable_head)
     return proven
 
 
-def _begun(about: Scope, head: LogCheckpoint) -> bool:
+def _begun(bundle_scope: Scope, head: LogCheckpoint) -> bool:
     """Return whether the cycle has any log entry at or before this checkpoint."""
-    its = and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
-    query = select(LogEntry.index).join(SubjectRow, its)
-    before = or_(
+    on_subject = and_(SubjectRow.kind == LogEntry.subject_kind, SubjectRow.id == LogEntry.subject_id)
+    query = select(LogEntry.index).join(SubjectRow, on_subject)
+    up_to_checkpoint = or_(
         LogEntry.log_id < head.log_id, and_(LogEntry.log_id == head.log_id, LogEntry.index < head.size)
     )
-    return db.session.scalar(query.where(SubjectRow.cycle_id == about.cycle_id, before).limit(1)) is not None
+    return (
+        db.session.scalar(
+            query.where(SubjectRow.cycle_id == bundle_scope.cycle_id, up_to_checkpoint).limit(1)
+        )
+        is not None
+    )
 
 
-def _or_empty(log: Log, signed: LogCheckpoint | None) -> LogCheckpoint:
-    """Return the checkpoint `signed`, or an unsaved one of size 0 if it is None."""
-    return signed or LogCheckpoint(log_id=log.id, size=0, root=merkle.EMPTY_ROOT)
+def _or_empty(log: Log, checkpoint: LogCheckpoint | None) -> LogCheckpoint:
+    """Return the checkpoint `checkpoint`, or an unsaved one of size 0 if it is None."""
+    return checkpoint or LogCheckpoint(log_id=log.id, size=0, root=merkle.EMPTY_ROOT)
 
 
-def _is_named(head: Head, later: Log) -> bool:
+def _is_named(head: Head, successor: Log) -> bool:
     """Return whether the log in `head` has entries beyond its last checkpoint whose hashes its direct successor,
-    `later`, lists.
+    `successor`, lists.
     """
     if head.log.size == head.size:
         return False
-    following = db.session.scalar(select(func.min(Log.id)).where(Log.id > head.log.id))
-    return following == later.id and db.session.get(ContentPart, (later.id, 0, LEAVES)) is not None
+    next_log_id = db.session.scalar(select(func.min(Log.id)).where(Log.id > head.log.id))
+    return next_log_id == successor.id and db.session.get(ContentPart, (successor.id, 0, LEAVES)) is not None
 
 
 def _signs(key: LogKey, head: LogCheckpoint) -> bool:
@@ -197,23 +207,23 @@ def within(about: Scope) -> ColumnElement[bool]:
     A project's bundle includes the cycle's own entries and all its money entries, because the ledger is shared.
     Every bundle includes the money entries of the year's other batches, because the budget is shared.
     """
-    of_cycle = select(SubjectRow.id).where(SubjectRow.cycle_id == about.cycle_id)
-    subjects: ColumnElement[bool] = LogEntry.subject_id.in_(of_cycle)
+    cycle_subjects = select(SubjectRow.id).where(SubjectRow.cycle_id == about.cycle_id)
+    subjects: ColumnElement[bool] = LogEntry.subject_id.in_(cycle_subjects)
     if about.project is not None:
-        own = or_(SubjectRow.code == about.project, SubjectRow.kind.not_in(("proposal", "project")))
+        is_relevant = or_(SubjectRow.code == about.project, SubjectRow.kind.not_in(("proposal", "project")))
         shared = or_(*(LogEntry.kind.like(kind) for kind in SHARED))
-        subjects = and_(subjects, or_(LogEntry.subject_id.in_(of_cycle.where(own)), shared))
-    steps = about.place.path.rstrip("/").split("/")
-    above = ["/".join(steps[: n + 1]) + "/" for n in range(len(steps))]
+        subjects = and_(subjects, or_(LogEntry.subject_id.in_(cycle_subjects.where(is_relevant)), shared))
+    segments = about.place.path.rstrip("/").split("/")
+    ancestor_paths = ["/".join(segments[: depth + 1]) + "/" for depth in range(len(segments))]
     general = and_(
         LogEntry.subject_id.is_(None),
-        or_(LogEntry.path.in_(above), *(LogEntry.kind.like(kind) for kind in ALWAYS)),
+        or_(LogEntry.path.in_(ancestor_paths), *(LogEntry.kind.like(kind) for kind in ALWAYS)),
     )
-    of_year = select(SubjectRow.id).where(
+    year_subjects = select(SubjectRow.id).where(
         SubjectRow.cycle_id.in_(select_year_ids(about.cycle_id)),
         SubjectRow.kind.in_(("cycle", "round", "project")),
     )
-    money = and_(LogEntry.subject_id.in_(of_year), or_(*(LogEntry.kind.like(kind) for kind in SHARED)))
+    money = and_(LogEntry.subject_id.in_(year_subjects), or_(*(LogEntry.kind.like(kind) for kind in SHARED)))
     return or_(subjects, money, general)
 
 
@@ -230,11 +240,11 @@ def guests(about: Scope, head: Head) -> ColumnElement[bool]:
 
     Only sessions with minutes count: until then the agenda can grow, and a checkpoint's bundle must not change.
     """
-    matter, minutes = get_alias(SubjectRow, "matter"), get_alias(LogEntry, "minutes")
-    sessions = select(AgendaItem.session_id).join(matter, matter.id == AgendaItem.subject_id)
+    subject, minutes = get_alias(SubjectRow, "matter"), get_alias(LogEntry, "minutes")
+    sessions = select(AgendaItem.session_id).join(subject, subject.id == AgendaItem.subject_id)
     minuted = select(minutes.subject_id).where(
         minutes.subject_kind == "session",
-        minutes.subject_id.in_(sessions.where(matter.cycle_id == about.cycle_id)),
+        minutes.subject_id.in_(sessions.where(subject.cycle_id == about.cycle_id)),
         minutes.kind == "session.minutes",
         or_(minutes.log_id < head.log.id, and_(minutes.log_id == head.log.id, minutes.index < head.size)),
     )
@@ -264,10 +274,10 @@ def files(about: Scope, head: Head, texts: Sequence[str]) -> Iterator[ContentPar
     """Yield the unredacted attachments of a log's entries in an evidence bundle, in path order: the content parts
     whose media type is not in `texts`.
     """
-    of_entry = and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index)
+    on_entry = and_(LogEntry.log_id == ContentPart.log_id, LogEntry.index == ContentPart.index)
     query = (
         select(ContentPart)
-        .join(LogEntry, of_entry)
+        .join(LogEntry, on_entry)
         .where(LogEntry.log_id == head.log.id, upto(about, head))
         .where(ContentPart.media.not_in(texts), ContentPart.body.is_not(None))
         .order_by(cast(ContentPart.index, String), ContentPart.name)

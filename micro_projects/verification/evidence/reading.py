@@ -36,12 +36,12 @@ def _list_signing_keys(head: Head) -> list[bytes]:
     """
     if not head.checkpoint.size:
         return []
-    keys = [note.Verifier(head.log.origin, public) for public in head.keys]
+    keys = [note.Verifier(head.log.origin, public_key) for public_key in head.keys]
     signers = note.open_note(head.checkpoint.note.encode(), keys).keys
     return [key.public for key in signers if isinstance(key, note.Verifier)]
 
 
-def _read_forms(about: Scope, head: Head) -> Iterator[dict[str, Any]]:
+def _read_forms(scope: Scope, head: Head) -> Iterator[dict[str, Any]]:
     """Yield the parsed JSON form of each of a log's entries in the bundle."""
-    for entry, parts in machine_form.read(head.log.id, queries.upto(about, head)):
+    for entry, parts in machine_form.read(head.log.id, queries.upto(scope, head)):
         yield json.loads(machine_form.form(head.log.code, entry, parts))

@@ -22,13 +22,14 @@ class Tree:
     @staticmethod
     def _above(level: bytearray) -> bytearray:
         """Return the concatenated parent hashes of a level's complete pairs."""
-        made, below = bytearray(), bytes(level)
+        parents, children = bytearray(), bytes(level)
         step = 2 * merkle.HASH_BYTES
-        for at in range(0, len(below) - step + 1, step):
-            made += merkle.node_hash(
-                below[at : at + merkle.HASH_BYTES], below[at + merkle.HASH_BYTES : at + step]
+        for offset in range(0, len(children) - step + 1, step):
+            parents += merkle.node_hash(
+                children[offset : offset + merkle.HASH_BYTES],
+                children[offset + merkle.HASH_BYTES : offset + step],
             )
-        return made
+        return parents
 
     def node(self, level: int, index: int) -> bytes:
         """Return the hash of the complete node at this level and index."""
@@ -48,5 +49,5 @@ class Tree:
         """Yield (path, content) for every hash tile, in path order."""
         for tile in sorted(tiles.all_tiles(self.size), key=lambda tile: tile.path):
             level, nodes = tile.nodes()
-            ends = (nodes.start * merkle.HASH_BYTES, nodes.stop * merkle.HASH_BYTES)
-            yield tile.path, bytes(self._levels[level][slice(*ends)])
+            bounds = (nodes.start * merkle.HASH_BYTES, nodes.stop * merkle.HASH_BYTES)
+            yield tile.path, bytes(self._levels[level][slice(*bounds)])

@@ -34,21 +34,21 @@ def of_cycle(place: str, year: Slug) -> Any:
 def _sent(code: str, name: str) -> Response:
     """Return a streamed download of the bundle for `code` at `?size=`, or 304."""
     size = request.args.get("size")
-    about = queries.scope(code)
-    heads = queries.heads(about, None if size is None else parse_integer(size) or -1)
+    scope = queries.scope(code)
+    heads = queries.heads(scope, None if size is None else parse_integer(size) or -1)
     app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]
-    pieces = Seated(_made(app, about, heads))
-    answer = Response(pieces, mimetype="application/zip")
-    answer.implicit_sequence_conversion = False
-    answer.headers["Cache-Control"] = "public, no-cache"
-    save_as(answer, f"{name}-evidence.zip")
-    answer.set_etag(bundle.tag(about, heads))
-    answer.make_conditional(request)
-    pieces.sit_for(answer)
-    return answer
+    chunks = Seated(_made(app, scope, heads))
+    response = Response(chunks, mimetype="application/zip")
+    response.implicit_sequence_conversion = False
+    response.headers["Cache-Control"] = "public, no-cache"
+    save_as(response, f"{name}-evidence.zip")
+    response.set_etag(bundle.tag(scope, heads))
+    response.make_conditional(request)
+    chunks.sit_for(response)
+    return response
 
 
-def _made(app: Flask, about: Scope, heads: list[Head]) -> Generator[bytes, None, None]:
+def _made(app: Flask, scope: Scope, heads: list[Head]) -> Generator[bytes, None, None]:
     """Yield the bundle's chunks in a new application context, because streaming outlives the request."""
     with app.app_context():
-        yield from bundle.stream(about, heads)
+        yield from bundle.stream(scope, heads)

@@ -33,13 +33,13 @@ def calendar_of(facts: dict[str, Any]) -> Calendar:
     if not _ZONE.fullmatch(zone):
         raise shape.Malformed("zone")
     try:
-        known = ZoneInfo(zone)
+        zone_info = ZoneInfo(zone)
     except (KeyError, OSError, ValueError):
         raise NoZone(zone) from None
     table = shape.mapping(facts, "days")
-    days = {_day(written): shape.flag(table, written) for written in table}
+    days = {_day(iso_date): shape.flag(table, iso_date) for iso_date in table}
     years, provisional = (frozenset(_years(facts, key)) for key in ("years", "provisional"))
-    return Calendar(days, years, provisional, known, shape.text(facts, "version"))
+    return Calendar(days, years, provisional, zone_info, shape.text(facts, "version"))
 
 
 def stated(entry: Entry) -> Stated | None:
@@ -66,17 +66,17 @@ def extended(
     `counted_by` is the calendar that `before` used. Raises `Malformed` for an unknown reason or invalid facts.
     """
     facts = entry.facts
-    why = shape.text(facts, "extended_for")
+    reason = shape.text(facts, "extended_for")
     try:
-        if why in ("posted_late", "taken_down"):
+        if reason in ("posted_late", "taken_down"):
             return from_posting(entry.issued_at, before.days, calendar)
-        if why == "unposted":
+        if reason == "unposted":
             return by_days(before.ends, before.days, calendar)
-        if why == "calendar":
+        if reason == "calendar":
             return after_holidays(
                 before.posted, before.ends, counted_by or calendar, calendar, entry.issued_at
             )
-        if why != "outage":
+        if reason != "outage":
             raise shape.Malformed("extended_for")
         outage = shape.mapping(facts, "outage")
         bounds = (
@@ -85,9 +85,9 @@ def extended(
             before.posted,
             before.ends,
         )
-        earlier = by_days(before.ends, lost_days(*bounds, calendar), calendar)
-        if shape.instant(facts, "ends_at") == earlier.ends:
-            return earlier  # earlier releases added the days to the old end, however long the outage lasted
+        by_whole_days = by_days(before.ends, lost_days(*bounds, calendar), calendar)
+        if shape.instant(facts, "ends_at") == by_whole_days.ends:
+            return by_whole_days  # earlier releases added the days to the old end, however long the outage lasted
         return after_outage(*bounds, calendar)
     except (OverflowError, ValueError):
         raise shape.Malformed("extended_for") from None
@@ -114,10 +114,10 @@ def _maybe(facts: dict[str, Any], key: str) -> datetime | None:
     return shape.instant(facts, key) if facts.get(key) is not None else None
 
 
-def _day(written: str) -> date:
+def _day(iso_date: str) -> date:
     """Parse an ISO date. Raises `Malformed` if it is invalid."""
     try:
-        return date.fromisoformat(written)
+        return date.fromisoformat(iso_date)
     except ValueError:
         raise shape.Malformed("days") from None
 

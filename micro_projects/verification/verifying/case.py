@@ -148,5 +148,7 @@ class Case:
         for log in self.logs.values():
             for index in sorted(log.entries):
                 entry = log.entries[index]
-                if any(entry.kind == k or (k[-1] == "." and entry.kind.startswith(k)) for k in kinds):
+                if any(
+                    entry.kind == kind or (kind[-1] == "." and entry.kind.startswith(kind)) for kind in kinds
+                ):
                     yield entry

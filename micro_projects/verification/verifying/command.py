@@ -25,14 +25,14 @@ CLEAN, FAULTS, UNREADABLE = 0, 1, 2
 def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = None) -> int:
     """Run the verifier with the arguments `argv`, print the report and return the exit status."""
     out, err = out or sys.stdout, err or sys.stderr
-    asked = _parser().parse_args(argv)
-    language = words.chosen(asked.lang)
+    args = _parser().parse_args(argv)
+    language = words.chosen(args.lang)
     if isinstance(out, io.TextIOWrapper):  # redirected output on Windows accepts only its code page
-        out.reconfigure(encoding="utf-8" if asked.json else None, errors="backslashreplace")
+        out.reconfigure(encoding="utf-8" if args.json else None, errors="backslashreplace")
     try:
-        report = verify(asked.what, asked.at_least, asked.witness, err)
-    except Unreadable as no:
-        _print_unreadable(no, language, asked.json, out, err)
+        report = verify(args.what, args.at_least, args.witness, err)
+    except Unreadable as error:
+        _print_unreadable(error, language, args.json, out, err)
         return UNREADABLE
     except (
         RecursionError,
@@ -42,13 +42,13 @@ def run(argv: Sequence[str], out: TextIO | None = None, err: TextIO | None = Non
         OSError,
         TypeError,
         ValueError,
-    ) as mistake:
+    ) as unexpected:
         # An unexpected error must neither pass nor show a traceback.
-        broke = Unreadable(asked.what, "unexpected", kind=type(mistake).__name__)
-        _print_unreadable(broke, language, asked.json, out, err)
+        unreadable = Unreadable(args.what, "unexpected", kind=type(unexpected).__name__)
+        _print_unreadable(unreadable, language, args.json, out, err)
         return UNREADABLE
     try:
-        if asked.json:
+        if args.json:
             json.dump(as_json(report, language), out, ensure_ascii=False, indent=1)
             out.write("\n")
         else:
@@ -66,11 +66,11 @@ def verify(
 
     `at_least` lists known checkpoints and `witness` lists key lines or files. Progress is drawn on `to`.
     """
-    told = tuple(known.read(one) for one in at_least)
-    keys = tuple(line for one in witness for line in _key_lines(one))
+    checkpoints = tuple(known.read(argument) for argument in at_least)
+    keys = tuple(line for argument in witness for line in _key_lines(argument))
     record = open_record(what)
     try:
-        case = Case(record, told, keys, _cosignatures(what))
+        case = Case(record, checkpoints, keys, _cosignatures(what))
         return examine(case, Progress(to or sys.stderr))
     finally:
         record.close()
@@ -79,83 +79,91 @@ def verify(
 def lines(report: Report, language: str) -> list[str]:
     """Format the report as text lines: faults, unchecked items, counts and the verdict."""
     colon = "：" if language == "zh" else ": "
-    found = [
-        f"{check}: {words.printable(f.where)}: {words.say(words.WORDS, f.code, language, f.facts)}"
-        for check, f in report.faults
+    output = [
+        f"{check}: {words.printable(fault.where)}: {words.say(words.WORDS, fault.code, language, fault.facts)}"
+        for check, fault in report.faults
     ]
-    head = words.say(words.FRAME, "cannot", language, {})
-    found += [
-        f"? {check}: {words.printable(c.where)}: {head}{colon}{words.say(words.WORDS, c.code, language, c.facts)}"
-        for check, c in report.cannots
+    prefix = words.say(words.FRAME, "cannot", language, {})
+    output += [
+        f"? {check}: {words.printable(unchecked.where)}: {prefix}{colon}{words.say(words.WORDS, unchecked.code, language, unchecked.facts)}"
+        for check, unchecked in report.cannots
     ]
-    found += [words.say(words.FRAME, "log", language, {"log": log, **f}) for log, f in report.logs.items()]
-    counted = ", ".join(
+    output += [
+        words.say(words.FRAME, "log", language, {"log": log, **log_facts})
+        for log, log_facts in report.logs.items()
+    ]
+    counts = ", ".join(
         f"{words.say(words.CHECKS, name, language, {})} {report.checked[name]}" for name in NAMES
     )
-    found.append(f"{words.say(words.FRAME, 'checked', language, {})}{colon}{counted}")
-    said = {c.code for _check, c in report.cannots}
-    but = "clean_unproved" if "key_unproved" in said else "clean_but"
-    verdict = "faults" if report.faults else but if report.cannots else "clean"
+    output.append(f"{words.say(words.FRAME, 'checked', language, {})}{colon}{counts}")
+    codes = {unchecked.code for _check, unchecked in report.cannots}
+    qualified_verdict = "clean_unproved" if "key_unproved" in codes else "clean_but"
+    verdict = "faults" if report.faults else qualified_verdict if report.cannots else "clean"
     count = len(report.faults) or len(report.cannots)
-    reach = "unsigned_missing" if report.faults else "only_hashes"  # a caveat that may explain the verdict
-    last = [words.say(words.FRAME, code, language, {"count": count}) for code in (verdict, *said & {reach})]
-    found.append(("" if language == "zh" else " ").join(last))
-    return found
+    coverage_code = (
+        "unsigned_missing" if report.faults else "only_hashes"
+    )  # a caveat that may explain the verdict
+    closing = [
+        words.say(words.FRAME, code, language, {"count": count})
+        for code in (verdict, *codes & {coverage_code})
+    ]
+    output.append(("" if language == "zh" else " ").join(closing))
+    return output
 
 
 def as_json(report: Report, language: str) -> dict[str, object]:
     """Return the report as a JSON-serialisable dict."""
 
-    def told(check: str, where: str, code: str, facts: dict[str, str | int]) -> dict[str, str]:
+    def serialize_line(check: str, where: str, code: str, facts: dict[str, str | int]) -> dict[str, str]:
         """Return one verifier fault or unchecked item as a JSON object with its check, location, translated message
         and code.
         """
-        what = words.say(words.WORDS, code, language, facts)
-        return {"check": check, "where": where, "what": what, "code": code}
+        message = words.say(words.WORDS, code, language, facts)
+        return {"check": check, "where": where, "what": message, "code": code}
 
     return {
         "ok": report.ok,
-        "findings": [told(check, *line) for check, line in report.faults],
-        "cannot": [told(check, *line) for check, line in report.cannots],
+        "findings": [serialize_line(check, *line) for check, line in report.faults],
+        "cannot": [serialize_line(check, *line) for check, line in report.cannots],
         "checked": {name: report.checked[name] for name in NAMES},
         "logs": report.logs,
     }
 
 
-def _print_unreadable(no: Unreadable, language: str, as_text: bool, out: TextIO, err: TextIO) -> None:
-    """Print why the input is unreadable: as JSON on `out` if `as_text`, otherwise as one line on `err`."""
-    what = words.say(words.WORDS, no.code, language, no.facts)
-    if as_text:
-        told = {"where": no.where, "what": what, "code": no.code}
-        json.dump({"ok": False, "unreadable": told}, out, ensure_ascii=False, indent=1)
+def _print_unreadable(error: Unreadable, language: str, json_output: bool, out: TextIO, err: TextIO) -> None:
+    """Print why the input is unreadable: as JSON on `out` if `json_output`, otherwise as one line on `err`."""
+    message = words.say(words.WORDS, error.code, language, error.facts)
+    if json_output:
+        payload = {"where": error.where, "what": message, "code": error.code}
+        json.dump({"ok": False, "unreadable": payload}, out, ensure_ascii=False, indent=1)
         out.write("\n")
     else:
-        head = words.say(words.FRAME, "unreadable", language, {})
-        err.write(f"{head}: {words.printable(no.where)}: {what}\n")
+        prefix = words.say(words.FRAME, "unreadable", language, {})
+        err.write(f"{prefix}: {words.printable(error.where)}: {message}\n")
 
 
-def _key_lines(given: str) -> list[str]:
-    """Return the witness key lines in `given`, which is one key line or a file of them. Raises `Unreadable`."""
+def _key_lines(key_or_path: str) -> list[str]:
+    """Return the witness key lines in `key_or_path`, which is one key line or a file of them. Raises `Unreadable`."""
     try:
-        path = Path(given)
-        if "+" in given and not path.is_file():
-            return [given]
+        path = Path(key_or_path)
+        if "+" in key_or_path and not path.is_file():
+            return [key_or_path]
         raw = path.read_bytes()[:MOST_KEYS]
         return raw.decode("utf-8-sig").split()
     except (OSError, ValueError):
-        raise Unreadable(given, "cannot_open") from None
+        raise Unreadable(key_or_path, "cannot_open") from None
 
 
-def _cosignatures(what: str) -> bytes | None:
+def _cosignatures(source: str) -> bytes | None:
     """Return the content of the `.cosignatures` file next to a bundle, or None if there is none."""
-    beside = Path(what.rstrip("/") + ".cosignatures")
+    sidecar_path = Path(source.rstrip("/") + ".cosignatures")
     try:
-        if "://" in what or not beside.is_file():
+        if "://" in source or not sidecar_path.is_file():
             return None
-        with beside.open("rb") as file:
+        with sidecar_path.open("rb") as file:
             return file.read(MOST_NOTE)
     except OSError:
-        raise Unreadable(str(beside), "cannot_open") from None
+        raise Unreadable(str(sidecar_path), "cannot_open") from None
 
 
 def _parser() -> argparse.ArgumentParser:

@@ -26,9 +26,9 @@ def listed(raw: bytes) -> list[Any]:
 def named(handovers: Sequence[Any]) -> list[note.Verifier]:
     """Return the keys that a log's key rotation proofs claim as their signers, unverified."""
     keys: list[note.Verifier] = []
-    for one in handovers:
+    for handover in handovers:
         with suppress(shape.Malformed, note.BadNote):
-            keys += [note.parse_key(line) for line in shape.texts(one, "keys")]
+            keys += [note.parse_key(line) for line in shape.texts(handover, "keys")]
     return keys
 
 
@@ -39,13 +39,16 @@ def follow(
 
     Only entries from `since` onwards count, because a key's tree also contains its retired predecessors.
     """
-    later: dict[note.Verifier, int] = {}
-    for one in handovers:
+    added_keys: dict[note.Verifier, int] = {}
+    for handover in handovers:
         with suppress(shape.Malformed, note.BadNote):
-            index, keys = shape.number(shape.mapping(one, "disclosure"), "index"), [*trusted, *later]
-            if index >= since and (key := _added(one, index, keys)) and key not in keys:
-                later[key] = index
-    return later
+            index, keys = (
+                shape.number(shape.mapping(handover, "disclosure"), "index"),
+                [*trusted, *added_keys],
+            )
+            if index >= since and (key := _added(handover, index, keys)) and key not in keys:
+                added_keys[key] = index
+    return added_keys
 
 
 def _added(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Verifier | None:
@@ -59,16 +62,16 @@ def _added(handover: Any, index: int, keys: Sequence[note.Verifier]) -> note.Ver
     entry, manifest = shape.text(form, "entry").encode(), shape.text(form, "manifest").encode()
     proof = [shape.hash_of(node, "proof") for node in shape.texts(handover, "proof")]
     part = shape.mapping(shape.mapping(form, "parts"), "facts")
-    facts, said = shape.text(part, "text").encode(), shape.load(entry)
+    facts, fields = shape.text(part, "text").encode(), shape.load(entry)
     hashes = {
-        shape.text(one, "name"): one.get("hash") for one in shape.get_list(shape.load(manifest), "parts")
+        shape.text(line, "name"): line.get("hash") for line in shape.get_list(shape.load(manifest), "parts")
     }
     key = note.parse_key(shape.text(shape.load(facts), "key_line"))
-    holds = (
+    is_valid = (
         merkle.verify_inclusion(merkle.leaf_hash(entry), index, head.size, proof, head.root)
-        and shape.text(said, "kind") == "log.key_added"
-        and shape.text(said, "content") == f"sha256:{sha256(manifest).hexdigest()}"
+        and shape.text(fields, "kind") == "log.key_added"
+        and shape.text(fields, "content") == f"sha256:{sha256(manifest).hexdigest()}"
         and hashes.get("facts") == sha256(shape.digest(part, "salt") + facts).hexdigest()
         and key.name == head.origin
     )
-    return key if holds else None
+    return key if is_valid else None

@@ -25,14 +25,14 @@ class Head(NamedTuple):
 
 def head_of(raw: bytes) -> Head:
     """Parse a signed note as a C2SP tlog-checkpoint without checking signatures. Raises `BadHead` if invalid."""
-    text, gap, _ = raw.rpartition(b"\n\n")
+    text, separator, _ = raw.rpartition(b"\n\n")
     try:
         lines = text.decode("utf-8").split("\n")
         origin, size, root = lines[:3]
-        found = b64decode(root, validate=True)
+        root_hash = b64decode(root, validate=True)
     except ValueError:
         raise BadHead from None
-    right = gap and origin and origin.isprintable() and _SIZE.fullmatch(size)
-    if not right or len(found) != merkle.HASH_BYTES or b64encode(found).decode() != root:
+    is_valid = separator and origin and origin.isprintable() and _SIZE.fullmatch(size)
+    if not is_valid or len(root_hash) != merkle.HASH_BYTES or b64encode(root_hash).decode() != root:
         raise BadHead
-    return Head(origin, int(size), found)
+    return Head(origin, int(size), root_hash)

@@ -44,19 +44,19 @@ def read(given: str) -> Known:
     return _of_note(Path(given))
 
 
-def _of_sheet(given: str) -> Known:
+def _of_sheet(url: str) -> Known:
     """Parse the QR code URL of a printed notice. Raises `Unreadable` if it is invalid."""
     try:
-        parts = urlsplit(given)
-        said = dict(parse_qsl(parts.fragment, keep_blank_values=True, max_num_fields=8))
+        parts = urlsplit(url)
+        params = dict(parse_qsl(parts.fragment, keep_blank_values=True, max_num_fields=8))
     except ValueError:
-        raise Unreadable(given, "known_unreadable") from None
+        raise Unreadable(url, "known_unreadable") from None
     path = _SHEET.fullmatch(parts.path)
-    size, root = said.get("s", ""), said.get("r", "")
-    content, key = said.get("h", ""), said.get("k", "")
-    right = _SIZE.fullmatch(size) and _HASH.fullmatch(root) and _HASH.fullmatch(content)
-    if path is None or not right or not _SHORT.fullmatch(key):
-        raise Unreadable(given, "known_unreadable")
+    size, root = params.get("s", ""), params.get("r", "")
+    content, key = params.get("h", ""), params.get("k", "")
+    is_valid = _SIZE.fullmatch(size) and _HASH.fullmatch(root) and _HASH.fullmatch(content)
+    if path is None or not is_valid or not _SHORT.fullmatch(key):
+        raise Unreadable(url, "known_unreadable")
     return Known(
         int(size),
         bytes.fromhex(root),

@@ -19,48 +19,48 @@ def load(case: Case, report: Report, progress: Progress) -> None:
     Raises `Unreadable` if the retained data exceeds `MOST_KEPT`. The newest log goes first, because it may list
     unsigned entries of its predecessor.
     """
-    kept = 0
+    retained_bytes = 0
     for log in reversed(case.logs.values()):
         unsigned.take_in(case, log)
         size = log.size
-        seen: set[int] = set()
-        told = case.record.disclosures(log.id, size)
-        for one in progress.over("disclosures", told, case.record.count(log.id, size)):
-            if one.at in seen:
-                report.add("leaf", [fault(one.where, "twice", index=one.at)])
+        seen_indexes: set[int] = set()
+        raw_entries = case.record.disclosures(log.id, size)
+        for raw_entry in progress.over("disclosures", raw_entries, case.record.count(log.id, size)):
+            if raw_entry.at in seen_indexes:
+                report.add("leaf", [fault(raw_entry.where, "twice", index=raw_entry.at)])
                 continue
-            seen.add(one.at)
-            kept += _take(case, log, report, one)
-            if kept > MOST_KEPT:
+            seen_indexes.add(raw_entry.at)
+            retained_bytes += _take(case, log, report, raw_entry)
+            if retained_bytes > MOST_KEPT:
                 raise Unreadable(case.record.name, "too_much", most=MOST_KEPT)
         log.whole = len(log.subjects) == size
         _say_what_lacks(case, log, report, size)
 
 
-def _take(case: Case, log: Log, report: Report, one: Told) -> int:
+def _take(case: Case, log: Log, report: Report, raw_entry: Told) -> int:
     """Verify one log entry's leaf and content hashes, adding to `report`, and keep it on `log` if later checks need
     it. Return how many bytes are retained.
     """
-    if isinstance(one.raw, Fault):
-        report.add("leaf", [one.raw])
+    if isinstance(raw_entry.raw, Fault):
+        report.add("leaf", [raw_entry.raw])
         return 0
     try:
-        told = shape.mapping(shape.load(one.raw))
-        entry = report.take("leaf", entry_of(log, one.at, one.where, told))
-    except shape.Malformed as wrong:
-        report.add("leaf", [fault(one.where, "malformed", key=wrong.key)])
+        form = shape.mapping(shape.load(raw_entry.raw))
+        entry = report.take("leaf", entry_of(log, raw_entry.at, raw_entry.where, form))
+    except shape.Malformed as error:
+        report.add("leaf", [fault(raw_entry.where, "malformed", key=error.key)])
         return 0
     if entry is None:
         return 0
     try:
-        report.add("content", content(case.record, log, entry, told))
-    except shape.Malformed as wrong:
-        report.add("content", [fault(one.where, "malformed", key=wrong.key)])
+        report.add("content", content(case.record, log, entry, form))
+    except shape.Malformed as error:
+        report.add("content", [fault(raw_entry.where, "malformed", key=error.key)])
     if entry.kind.startswith(KEPT) or entry.supersedes is not None:
         log.entries[entry.index] = entry
     elif case.record.files is None:
         return 0
-    return len(one.raw)
+    return len(raw_entry.raw)
 
 
 def _say_what_lacks(case: Case, log: Log, report: Report, size: int) -> None:

@@ -63,13 +63,13 @@ class Unseen:
 
     def before(self, subject: str, place: Place) -> set[str]:
         """Return the ledger posting types of a subject's redacted money entries that precede log position `place`."""
-        return {act for act, at in self._first.get(subject, {}).items() if at < place}
+        return {act for act, position in self._first.get(subject, {}).items() if position < place}
 
 
 def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[ReportLine]:
     """Collect the postings into `found` by cycle, yielding faults for duplicate, mismatched or out-of-order ones."""
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def collect_postings(entry: Entry) -> Iterator[ReportLine]:
         """Add one money log entry's postings or statement to its cycle's ledger, yielding faults for duplicate,
         mismatched or out-of-order postings.
         """
@@ -83,27 +83,30 @@ def ledgers(case: Case, found: dict[str, Ledger]) -> Iterator[ReportLine]:
             ledger.years.append((entry, max(ledger.last, max(ledger.monthly, default=0))))
             return
         if entry.kind == MONTH:
-            said = [posting_of(one, shape.text(one, "subject")) for one in shape.get_list(facts, "postings")]
-            ledger.months.append((entry, max([ledger.last, *(one.number for one in said)])))
-            for one in said:
-                if ledger.monthly.setdefault(one.number, one) != one:
-                    yield fault(entry.where, "posting_other", number=one.number)
+            published = [
+                posting_of(posting, shape.text(posting, "subject"))
+                for posting in shape.get_list(facts, "postings")
+            ]
+            ledger.months.append((entry, max([ledger.last, *(posting.number for posting in published)])))
+            for posting in published:
+                if ledger.monthly.setdefault(posting.number, posting) != posting:
+                    yield fault(entry.where, "posting_other", number=posting.number)
             return
         for line in shape.get_list(facts, "postings"):
-            one = posting_of(line, entry.subject)
-            if entry.kind != f"money.{one.act}":
-                yield fault(entry.where, "posting_act", number=one.number)
-            if one.number in ledger.postings:
-                yield fault(entry.where, "posting_twice", number=one.number)
+            posting = posting_of(line, entry.subject)
+            if entry.kind != f"money.{posting.act}":
+                yield fault(entry.where, "posting_act", number=posting.number)
+            if posting.number in ledger.postings:
+                yield fault(entry.where, "posting_twice", number=posting.number)
                 continue
-            if one.number <= ledger.last:
-                yield fault(entry.where, "posting_order", number=one.number)
-            ledger.last = max(ledger.last, one.number)
-            ledger.postings[one.number], ledger.where[one.number] = one, entry
-            if one.act == "bring":
-                ledger.brought.append((entry, shape.text(facts, "carried_from"), one.fen))
+            if posting.number <= ledger.last:
+                yield fault(entry.where, "posting_order", number=posting.number)
+            ledger.last = max(ledger.last, posting.number)
+            ledger.postings[posting.number], ledger.where[posting.number] = posting, entry
+            if posting.act == "bring":
+                ledger.brought.append((entry, shape.text(facts, "carried_from"), posting.fen))
 
-    return check_each_entry(case, look, "money.")
+    return check_each_entry(case, collect_postings, "money.")
 
 
 def cycle_of(entry: Entry) -> str:
@@ -112,8 +115,8 @@ def cycle_of(entry: Entry) -> str:
     if "cycle" in entry.facts:
         return shape.text(entry.facts, "cycle")
     kind, _, code = entry.subject.partition(":")
-    inside = _OF_CYCLE.fullmatch(code)
-    return code if kind == "cycle" or inside is None else inside[1]
+    match = _OF_CYCLE.fullmatch(code)
+    return code if kind == "cycle" or match is None else match[1]
 
 
 def posting_of(line: Any, subject: str) -> Posting:

@@ -37,8 +37,10 @@ class Progress:
         if now - self._began < _AFTER or now - self._drawn < _EVERY:
             return
         self._drawn = now
-        full = _WIDTH * min(done, total) // total if total else 0
-        self._to.write(f"\r{name:<12} [{'█' * full}{' ' * (_WIDTH - full)}] {done:,}/{total:,} ")
+        filled_width = _WIDTH * min(done, total) // total if total else 0
+        self._to.write(
+            f"\r{name:<12} [{'█' * filled_width}{' ' * (_WIDTH - filled_width)}] {done:,}/{total:,} "
+        )
         self._to.flush()
 
     def _clear(self) -> None:

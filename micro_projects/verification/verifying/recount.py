@@ -41,8 +41,13 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
         rows = list(csv.reader(io.StringIO(records.decode("utf-8"), newline=""), strict=True))
     except (UnicodeDecodeError, csv.Error):
         return [], "records_unreadable"
-    head = [*_HEAD, _RECEIPT] if frozen.get("receipts") is True else _HEAD
-    if not rows or rows[0] != head or any(len(row) != len(head) for row in rows) or len(rows) > MOST_BALLOTS:
+    header = [*_HEAD, _RECEIPT] if frozen.get("receipts") is True else _HEAD
+    if (
+        not rows
+        or rows[0] != header
+        or any(len(row) != len(header) for row in rows)
+        or len(rows) > MOST_BALLOTS
+    ):
         return [], "records_unreadable"
     if len({row[0] for row in rows[1:]}) != len(rows) - 1:
         return [], "record_twice"
@@ -52,7 +57,7 @@ def ballots_of(records: bytes, frozen: dict[str, Any]) -> tuple[list[Ballot], st
     terms = _terms(frozen)
     ballots = []
     for _, choices, points, *_ in rows[1:]:
-        ballot = Ballot(tuple(choices.split()), tuple(_points(one) for one in points.split()))
+        ballot = Ballot(tuple(choices.split()), tuple(_points(value) for value in points.split()))
         if not _may(terms, ballot):
             return [], "record_wrong"
         ballots.append(ballot)
@@ -104,16 +109,16 @@ def count_again(frozen: dict[str, Any], ballots: list[Ballot], lot: dict[str, in
         COUNTED_AS[terms.form],
         borda_top(terms.form, terms.most),
     )
-    found = count(data, rule, Ties("lot", lot or {}, joint=lot == {}))
+    result = count(data, rule, Ties("lot", lot or {}, joint=lot == {}))
     return Result(
         data.cast,
-        list(found.order),
-        dict(found.votes),
-        list(found.winners),
-        int(found.spent),
+        list(result.order),
+        dict(result.votes),
+        list(result.winners),
+        int(result.spent),
         dict(terms.costs),
-        bool(found.needs_lot),
-        {code: int(score) for code, score in found.scores.items()},
+        bool(result.needs_lot),
+        {code: int(score) for code, score in result.scores.items()},
     )
 
 
@@ -128,12 +133,12 @@ def _optional(frozen: dict[str, Any], name: str) -> int:
     return shape.number(frozen, name) if frozen.get(name) is not None else 0
 
 
-def _points(written: str) -> int | Fraction:
+def _points(text: str) -> int | Fraction:
     """Parse a ballot's points as an integer or fraction. Raises `Malformed` if invalid."""
     try:
-        found = Fraction(written) if len(written) <= 20 else None
+        points = Fraction(text) if len(text) <= 20 else None
     except (ValueError, ZeroDivisionError):
-        found = None
-    if found is None:
+        points = None
+    if points is None:
         raise shape.Malformed("points")
-    return int(found) if found.denominator == 1 else found
+    return int(points) if points.denominator == 1 else points

@@ -97,11 +97,11 @@ class Report:
         """Add the report lines that a check's generator yields, and return the generator's return value."""
         result: list[T] = []
 
-        def said() -> Iterator[ReportLine]:
+        def relay_lines() -> Iterator[ReportLine]:
             """Pass through a check's report lines and save the generator's return value in `result`."""
             result.append((yield from lines))
 
-        self.add(check, said())
+        self.add(check, relay_lines())
         return result[0]
 
     def close(self) -> None:

@@ -49,75 +49,75 @@ def load(data: bytes) -> Any:
 
 def _distinct(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
     """Build a dict from a JSON object's pairs. Raises `Malformed` for a duplicate key."""
-    made = dict(pairs)
-    if len(made) != len(pairs):
+    result = dict(pairs)
+    if len(result) != len(pairs):
         raise Malformed("a key given twice")
-    return made
+    return result
 
 
-def _no_float(_written: str) -> Any:
+def _no_float(_literal: str) -> Any:
     """Raise `Malformed` for any non-integer JSON number."""
     raise Malformed("a number with a point")
 
 
-def _whole(written: str) -> int:
+def _whole(literal: str) -> int:
     """Parse a JSON integer. Raises `Malformed` beyond 2^53-1."""
-    if len(written) > _LONGEST_INT or abs(int(written)) > LARGEST_INT:
+    if len(literal) > _LONGEST_INT or abs(int(literal)) > LARGEST_INT:
         raise Malformed("a number past 2^53-1")
-    return int(written)
+    return int(literal)
 
 
 def mapping(value: Any, key: str = "") -> dict[str, Any]:
     """Return `value[key]`, or `value` itself if no key is given. Raises `Malformed` unless it is a dict."""
-    found = _get(value, key)
-    if not isinstance(found, dict):
+    field = _get(value, key)
+    if not isinstance(field, dict):
         raise Malformed(key or "object")
-    return found
+    return field
 
 
 def get_list(value: Any, key: str) -> list[Any]:
     """Return `value[key]`. Raises `Malformed` unless it is a list."""
-    found = _get(value, key)
-    if not isinstance(found, list):
+    field = _get(value, key)
+    if not isinstance(field, list):
         raise Malformed(key)
-    return found
+    return field
 
 
 def text(value: Any, key: str) -> str:
     """Return `value[key]`. Raises `Malformed` unless it is a string."""
-    found = _get(value, key)
-    if not isinstance(found, str):
+    field = _get(value, key)
+    if not isinstance(field, str):
         raise Malformed(key)
-    return found
+    return field
 
 
 def number(value: Any, key: str, least: int = 0) -> int:
     """Return `value[key]`. Raises `Malformed` unless it is an integer of at least `least`."""
-    found = _get(value, key)
-    if not isinstance(found, int) or isinstance(found, bool) or not least <= found <= LARGEST_INT:
+    field = _get(value, key)
+    if not isinstance(field, int) or isinstance(field, bool) or not least <= field <= LARGEST_INT:
         raise Malformed(key)
-    return found
+    return field
 
 
 def flag(value: Any, key: str) -> bool:
     """Return `value[key]`. Raises `Malformed` unless it is a boolean."""
-    found = _get(value, key)
-    if not isinstance(found, bool):
+    field = _get(value, key)
+    if not isinstance(field, bool):
         raise Malformed(key)
-    return found
+    return field
 
 
 def texts(value: Any, key: str) -> list[str]:
     """Return `value[key]`. Raises `Malformed` unless it is a list of strings."""
-    found = get_list(value, key)
-    if not all(isinstance(one, str) for one in found):
+    field = get_list(value, key)
+    if not all(isinstance(item, str) for item in field):
         raise Malformed(key)
-    return found
+    return field
 
 
 def numbers(value: Any, key: str) -> list[int]:
     """Return `value[key]`. Raises `Malformed` unless it is a list of positive integers."""
-    return [number({key: one}, key, 1) for one in get_list(value, key)]
+    return [number({key: item}, key, 1) for item in get_list(value, key)]
 
 
 def digest(value: Any, key: str) -> bytes:
@@ -128,12 +128,12 @@ def digest(value: Any, key: str) -> bytes:
 def hash_of(written: str, key: str) -> bytes:
     """Decode 64 lower-case hex digits to 32 bytes. Raises `Malformed`, naming `key`, for anything else."""
     try:
-        found = bytes.fromhex(written)
+        decoded = bytes.fromhex(written)
     except ValueError:
         raise Malformed(key) from None
-    if len(found) != 32 or found.hex() != written:
+    if len(decoded) != 32 or decoded.hex() != written:
         raise Malformed(key)
-    return found
+    return decoded
 
 
 def instant(value: Any, key: str) -> datetime:
@@ -144,12 +144,12 @@ def instant(value: Any, key: str) -> datetime:
 def time_of(written: str, key: str) -> datetime:
     """Parse an ISO 8601 time with a UTC offset, in the years 1900 to 2900. Raises `Malformed`, naming `key`."""
     try:
-        found = datetime.fromisoformat(written)
-        if found.utcoffset() is None or not 1900 <= found.year <= 2900:
+        parsed = datetime.fromisoformat(written)
+        if parsed.utcoffset() is None or not 1900 <= parsed.year <= 2900:
             raise Malformed(key)
     except ValueError:
         raise Malformed(key) from None
-    return found
+    return parsed
 
 
 def _get(value: Any, key: str) -> Any:

@@ -46,28 +46,28 @@ def source_files() -> dict[str, bytes]:
 @made_once
 def _sources() -> dict[str, bytes]:
     """Follow the verifier's imports and return its source and data files by path, computed once."""
-    found: dict[str, bytes] = {"__main__.py": MAIN.encode()}
+    sources: dict[str, bytes] = {"__main__.py": MAIN.encode()}
     todo = list(FIRST)
     while todo:
         name = todo.pop()
         path = _file(name)
         if path is None:
             continue  # an imported attribute, not a module
-        shown = name.replace(".", "/") + ("/__init__.py" if path.name == "__init__.py" else ".py")
-        if shown not in found:
-            found[shown] = path.read_bytes()
-            todo += [*_parents(name), *_imported(found[shown], name)]
-            for beside in _BESIDE.findall(found[shown]):
-                found[f"{shown.rpartition('/')[0]}/{beside.decode()}"] = path.with_name(
-                    beside.decode()
+        bundle_path = name.replace(".", "/") + ("/__init__.py" if path.name == "__init__.py" else ".py")
+        if bundle_path not in sources:
+            sources[bundle_path] = path.read_bytes()
+            todo += [*_parents(name), *_imported(sources[bundle_path], name)]
+            for sibling_name in _BESIDE.findall(sources[bundle_path]):
+                sources[f"{bundle_path.rpartition('/')[0]}/{sibling_name.decode()}"] = path.with_name(
+                    sibling_name.decode()
                 ).read_bytes()
-    return dict(sorted(found.items()))
+    return dict(sorted(sources.items()))
 
 
 def _file(name: str) -> Path | None:
     """Return the source file of one of our modules or packages, or None if `name` is not one."""
-    below = PACKAGE.joinpath(*name.split(".")[1:])
-    for path in (below / "__init__.py", below.with_name(f"{below.name}.py")):
+    base_path = PACKAGE.joinpath(*name.split(".")[1:])
+    for path in (base_path / "__init__.py", base_path.with_name(f"{base_path.name}.py")):
         if path.is_file():
             return path
     return None
@@ -86,8 +86,8 @@ def _imported(source: bytes, name: str) -> Iterator[str]:
         tree = ast.parse(source, name)
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
-            yield from (one.name for one in node.names if one.name.startswith(f"{ROOT}."))
+            yield from (alias.name for alias in node.names if alias.name.startswith(f"{ROOT}."))
         elif isinstance(node, ast.ImportFrom) and (node.module or "").split(".")[0] == ROOT:
             assert node.module is not None
             yield node.module
-            yield from (f"{node.module}.{one.name}" for one in node.names)
+            yield from (f"{node.module}.{alias.name}" for alias in node.names)

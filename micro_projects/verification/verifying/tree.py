@@ -44,4 +44,6 @@ def _parents(row: bytes) -> bytes:
     """Return the concatenated parent hashes of a level's complete pairs."""
     # Hash both children as one slice, which is half the work of splitting them first.
     last = len(row) // (2 * HASH) * 2 * HASH
-    return b"".join([sha256(b"\x01" + row[at : at + 2 * HASH]).digest() for at in range(0, last, 2 * HASH)])
+    return b"".join(
+        [sha256(b"\x01" + row[offset : offset + 2 * HASH]).digest() for offset in range(0, last, 2 * HASH)]
+    )

@@ -18,22 +18,25 @@ from micro_projects.verification.verifying.tree import HASH, Tree
 
 def take_in(case: Case, log: Log) -> None:
     """Extend a log's tree with the unsigned leaves listed by its successor, which must already be loaded."""
-    for begun in case.of("log.begun"):
+    for first_entry in case.of("log.begun"):
         with suppress(shape.Malformed):  # reported by `told`
-            if begun.leaves and log.tree and shape.text(begun.facts, "predecessor") == log.id:
-                first, held = _named(begun)
-                if first <= log.size < held:
-                    log.tree = Tree(log.tree.levels[0] + begun.leaves[HASH * (log.size - first) :])
+            if first_entry.leaves and log.tree and shape.text(first_entry.facts, "predecessor") == log.id:
+                first, held_size = _named(first_entry)
+                if first <= log.size < held_size:
+                    log.tree = Tree(log.tree.levels[0] + first_entry.leaves[HASH * (log.size - first) :])
 
 
-def _named(begun: Entry) -> tuple[int, int]:
+def _named(first_entry: Entry) -> tuple[int, int]:
     """Return the index range (first, end) of the previous log's unsigned entries whose hashes a successor's
     `log.begun` entry lists. Raises `Malformed` if the list is invalid.
     """
-    held, (count, rest) = shape.number(begun.facts, "held_size"), divmod(len(begun.leaves), HASH)
-    if rest or count > held or (count and held > MOST_LEAVES):
+    held_size, (count, rest) = (
+        shape.number(first_entry.facts, "held_size"),
+        divmod(len(first_entry.leaves), HASH),
+    )
+    if rest or count > held_size or (count and held_size > MOST_LEAVES):
         raise shape.Malformed(LEAVES)
-    return held - count, held
+    return held_size - count, held_size
 
 
 def told(case: Case, begun: Entry) -> Iterator[ReportLine]:
@@ -44,11 +47,15 @@ def told(case: Case, begun: Entry) -> Iterator[ReportLine]:
     """
     if "held_size" not in shape.mapping(begun.facts):
         return
-    name, (first, held) = shape.text(begun.facts, "predecessor"), _named(begun)
-    before = case.logs.get(name)
-    signed = before.head.size if before and before.head else shape.number(begun.facts, "signed_size")
-    if before and begun.leaves and signed < first:
-        yield fault(case.record.where(name, "checkpoint"), "older", size=signed, known=first)
-    elif signed < held:
-        code = "unsigned_named" if before and before.size >= held else "unsigned_missing"
-        yield report_unchecked(begun.where, code, log=name[:64], first=signed, last=held - 1)
+    name, (first, held_size) = shape.text(begun.facts, "predecessor"), _named(begun)
+    predecessor = case.logs.get(name)
+    signed_size = (
+        predecessor.head.size
+        if predecessor and predecessor.head
+        else shape.number(begun.facts, "signed_size")
+    )
+    if predecessor and begun.leaves and signed_size < first:
+        yield fault(case.record.where(name, "checkpoint"), "older", size=signed_size, known=first)
+    elif signed_size < held_size:
+        code = "unsigned_named" if predecessor and predecessor.size >= held_size else "unsigned_missing"
+        yield report_unchecked(begun.where, code, log=name[:64], first=signed_size, last=held_size - 1)

@@ -313,19 +313,21 @@ def chosen(asked: str | None) -> str:
     if asked in LANGUAGES:
         return asked
     names = ("LC_ALL", "LC_MESSAGES", "LANG")
-    said = next((value for name in names if (value := os.environ.get(name))), "")
-    return "en" if said.lower().startswith("en") else "zh"
+    locale = next((value for name in names if (value := os.environ.get(name))), "")
+    return "en" if locale.lower().startswith("en") else "zh"
 
 
 def say(
     table: Mapping[str, tuple[str, str]], code: str, language: str, facts: Mapping[str, str | int]
 ) -> str:
     """Return the message `code` from `table` in `language`, filled with terminal-safe `facts`."""
-    shown = {name: printable(value) if isinstance(value, str) else value for name, value in facts.items()}
-    return table[code][LANGUAGES.index(language)] % shown
+    safe_facts = {
+        name: printable(value) if isinstance(value, str) else value for name, value in facts.items()
+    }
+    return table[code][LANGUAGES.index(language)] % safe_facts
 
 
 def printable(text: str, most: int = 200) -> str:
     """Return `text` cut to `most` characters, with newlines and terminal control characters escaped."""
-    short = text if len(text) <= most else text[:most] + "…"
-    return "".join(c if c.isprintable() else f"\\u{ord(c):04x}" for c in short)
+    truncated = text if len(text) <= most else text[:most] + "…"
+    return "".join(char if char.isprintable() else f"\\u{ord(char):04x}" for char in truncated)

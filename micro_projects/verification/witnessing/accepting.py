@@ -34,13 +34,13 @@ def opened(raw: str, log: Log) -> tuple[Checkpoint, str, note.Note]:
     Raises `NotSigned` if no trusted key signed it or its origin differs.
     """
     try:
-        read = note.open_note(raw, log.keys)
-        head = checkpoint.parse(read.text)
-    except note.BadNote as bad:
-        raise NotSigned("unsigned", str(bad)) from None
+        signed_note = note.open_note(raw, log.keys)
+        head = checkpoint.parse(signed_note.text)
+    except note.BadNote as error:
+        raise NotSigned("unsigned", str(error)) from None
     if head.origin != log.origin:
         raise NotSigned("origin", head.origin)
-    return head, read.text, read
+    return head, signed_note.text, signed_note
 
 
 def accept(memory: Memory, log: Log, raw: str, proof: Sequence[bytes], seconds: int) -> str:
@@ -49,7 +49,7 @@ def accept(memory: Memory, log: Log, raw: str, proof: Sequence[bytes], seconds: 
     `proof` is the consistency proof (RFC 9162 §2.1.4), not needed for the first checkpoint or an equal size.
     `seconds` is the Unix time to sign. Raises `NotSigned` if the check fails.
     """
-    head, text, _read = opened(raw, log)
+    head, text, _signed_note = opened(raw, log)
     last = log.last
     if last is not None:
         _compare(memory, log, last, head, raw, proof)
@@ -61,13 +61,13 @@ def _compare(
     memory: Memory, log: Log, last: Checkpoint, head: Checkpoint, raw: str, proof: Sequence[bytes]
 ) -> None:
     """Save evidence and raise `NotSigned` unless the checkpoint `head` extends `last`."""
-    why = ""
+    reason = ""
     if head.size < last.size:
-        why = "shrunk"
+        reason = "shrunk"
     elif head.size == last.size:
-        why = "" if head.root == last.root else "fork"
+        reason = "" if head.root == last.root else "fork"
     elif not merkle.verify_consistency(last.size, head.size, last.root, head.root, proof):
-        why = "inconsistent"
-    if why:
-        memory.keep_evidence(log, why, raw, proof)
-        raise NotSigned(why, f"{last.size} → {head.size}")
+        reason = "inconsistent"
+    if reason:
+        memory.keep_evidence(log, reason, raw, proof)
+        raise NotSigned(reason, f"{last.size} → {head.size}")

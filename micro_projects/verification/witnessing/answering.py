@@ -40,12 +40,12 @@ class Asked(NamedTuple):
 def parse(body: bytes) -> Asked:
     """Parse an `add-checkpoint` request body. Raises `BadNote` if it is malformed."""
     try:
-        whole = body.decode()
+        text = body.decode()
     except UnicodeDecodeError:
         raise note.BadNote("not UTF-8") from None
-    front, gap, raw = whole.partition("\n\n")
-    lines = front.split("\n")
-    if not gap or not lines[0].startswith("old ") or len(lines) - 1 > MOST_NODES:
+    header, separator, raw = text.partition("\n\n")
+    lines = header.split("\n")
+    if not separator or not lines[0].startswith("old ") or len(lines) - 1 > MOST_NODES:
         raise note.BadNote("not a request for a cosignature")
     proof = [note.strict_base64(line) for line in lines[1:]]
     if any(len(node) != 32 for node in proof):
@@ -56,23 +56,23 @@ def parse(body: bytes) -> Asked:
 def answer(memory: Memory, body: bytes, seconds: Callable[[], int]) -> Answer:
     """Handle an `add-checkpoint` body and return the response: a cosignature or an error. Unknown logs get 404."""
     try:
-        asked = parse(body)
-        origin = checkpoint.parse(note.split(asked.raw)[0]).origin
-    except note.BadNote as bad:
-        return Answer(400, PLAIN, f"{bad}\n")
+        request = parse(body)
+        origin = checkpoint.parse(note.split(request.raw)[0]).origin
+    except note.BadNote as error:
+        return Answer(400, PLAIN, f"{error}\n")
     with memory.alone():
         log = memory.log(origin)
         if log is None:
             return Answer(404, PLAIN, "unknown log\n")
         try:
-            head, _text, read = opened(asked.raw, log)
-            last = log.last.size if log.last else 0
-            if asked.old > head.size:
+            head, _text, signed_note = opened(request.raw, log)
+            last_size = log.last.size if log.last else 0
+            if request.old > head.size:
                 return Answer(400, PLAIN, "old is larger than the checkpoint\n")
-            if asked.old != last:
-                return Answer(409, SIZE, f"{last}\n")
-            line = accept(memory, log, asked.raw, asked.proof, seconds())
-            memory.retire(log, read)
+            if request.old != last_size:
+                return Answer(409, SIZE, f"{last_size}\n")
+            line = accept(memory, log, request.raw, request.proof, seconds())
+            memory.retire(log, signed_note)
             return Answer(200, PLAIN, line)
         except NotSigned as refused:
             return Answer(STATUS[refused.code], PLAIN, f"{refused.code} {refused.detail}\n")
@@ -94,11 +94,11 @@ def server(memory: Memory, port: int, seconds: Callable[[], int]) -> ThreadingHT
             else:
                 self._say(answer(memory, self.rfile.read(int(length)), seconds))
 
-        def _say(self, said: Answer) -> None:
-            """Send `said` as the HTTP response, with its status, content type and body."""
-            body = said.body.encode()
-            self.send_response(said.status)
-            self.send_header("Content-Type", said.media)
+        def _say(self, response: Answer) -> None:
+            """Send `response` as the HTTP response, with its status, content type and body."""
+            body = response.body.encode()
+            self.send_response(response.status)
+            self.send_header("Content-Type", response.media)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()
             self.wfile.write(body)

@@ -51,39 +51,39 @@ def witness(
 
     Check that its checkpoint extends the last one seen, then cosign it with the current time.
     """
-    said = lang or ("zh" if os.environ.get("LANG", "").startswith("zh") else "en")
+    language = lang or ("zh" if os.environ.get("LANG", "").startswith("zh") else "en")
     if (url is None) == (port is None):
         raise click.UsageError("give the address of a log, or --serve PORT")
-    made = not (state / "witness.key").exists()
+    is_new = not (state / "witness.key").exists()
     try:
         memory = Memory(state, name)
-    except note.BadNote as bad:
-        raise click.BadParameter(str(bad), param_hint="--name") from None
-    if made:
-        click.echo(words.say(words.MINE, said), err=True)
+    except note.BadNote as error:
+        raise click.BadParameter(str(error), param_hint="--name") from None
+    if is_new:
+        click.echo(words.say(words.MINE, language), err=True)
         click.echo(memory.line, err=True)
     if port is not None:
-        _serve(memory, port, said)
+        _serve(memory, port, language)
         return
     assert url is not None
     while True:
-        code = _look(memory, url, key, only_print, said)
+        exit_status = _look(memory, url, key, only_print, language)
         if every is None:
-            sys.exit(code)
+            sys.exit(exit_status)
         time.sleep(every)
 
 
 def _look(memory: Memory, url: str, key: str, only_print: bool, lang: str) -> int:
     """Check and cosign the log once; return the exit status: 0 signed, 1 refused, 2 unreachable or unreadable."""
     try:
-        seen = look(memory, url, _seconds, key=key)
-        for fingerprint in seen.trusted:
-            click.echo(words.say(words.TRUSTED, lang, seen.log, fingerprint), err=True)
-        click.echo(words.say(words.SEEN, lang, seen.log, seen.size), err=True)
+        result = look(memory, url, _seconds, key=key)
+        for fingerprint in result.trusted:
+            click.echo(words.say(words.TRUSTED, lang, result.log, fingerprint), err=True)
+        click.echo(words.say(words.SEEN, lang, result.log, result.size), err=True)
         if only_print:
-            click.echo(seen.line, nl=False)
+            click.echo(result.line, nl=False)
         else:
-            leave(seen, url)
+            leave(result, url)
             click.echo(words.say(words.LEFT, lang), err=True)
     except NotSigned as refused:
         click.echo(words.say(words.WHY[refused.code], lang, refused.detail), err=True)
@@ -94,11 +94,11 @@ def _look(memory: Memory, url: str, key: str, only_print: bool, lang: str) -> in
 def _serve(memory: Memory, port: int, lang: str) -> None:
     """Run the witness HTTP server on `port` until interrupted."""
     try:
-        waiting = answering.server(memory, port, _seconds)
-    except OSError as taken:
-        raise click.BadParameter(f"{port}: {taken.strerror}; give another", param_hint="--serve") from None
-    click.echo(words.say(words.SERVING, lang, f"http://127.0.0.1:{waiting.server_port}"), err=True)
-    waiting.serve_forever()
+        server = answering.server(memory, port, _seconds)
+    except OSError as error:
+        raise click.BadParameter(f"{port}: {error.strerror}; give another", param_hint="--serve") from None
+    click.echo(words.say(words.SERVING, lang, f"http://127.0.0.1:{server.server_port}"), err=True)
+    server.serve_forever()
 
 
 def _seconds() -> int:

@@ -43,11 +43,11 @@ class Memory:
         """
         folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         self.folder = folder
-        kept = folder / PRIVATE
-        if not kept.exists():
+        path = folder / PRIVATE
+        if not path.exists():
             note.check_name(name)
-            _write(kept, f"{name}\n{os.urandom(note.KEY_BYTES).hex()}\n", mode=0o600)
-        self.name, seed = kept.read_text(encoding="utf-8").split()
+            _write(path, f"{name}\n{os.urandom(note.KEY_BYTES).hex()}\n", mode=0o600)
+        self.name, seed = path.read_text(encoding="utf-8").split()
         self.private = bytes.fromhex(seed)
 
     @property
@@ -70,10 +70,14 @@ class Memory:
         if not (folder / "keys").exists():
             return None
         keys = [note.parse_key(line) for line in (folder / "keys").read_text(encoding="utf-8").splitlines()]
-        head = folder / "checkpoint"
-        last = checkpoint.parse(note.split(head.read_bytes())[0]) if head.exists() else None
-        since = folder / "since"
-        return Log(origin, keys, last, folder, int(since.read_bytes()) if since.exists() else 0)
+        checkpoint_path = folder / "checkpoint"
+        last = (
+            checkpoint.parse(note.split(checkpoint_path.read_bytes())[0])
+            if checkpoint_path.exists()
+            else None
+        )
+        since_path = folder / "since"
+        return Log(origin, keys, last, folder, int(since_path.read_bytes()) if since_path.exists() else 0)
 
     def begin(self, keys: Sequence[note.Verifier], origin: str) -> Log:
         """Start tracking the log `origin`, trusting `keys`, and return its state."""
@@ -89,16 +93,19 @@ class Memory:
         """Make the witness trust a log's new signing keys: those in `told` that signed the checkpoint note `read`
         and that the key rotation proofs `shown` vouch for.
         """
-        proved = handovers.follow(log.keys, shown, log.since)
-        by = {(one.name, one.key_hash): one.signature for one in read.signatures}
-        new = [
+        proven_keys = handovers.follow(log.keys, shown, log.since)
+        signatures = {
+            (signature.name, signature.key_hash): signature.signature for signature in read.signatures
+        }
+        new_keys = [
             key
             for key in told
-            if key in proved and key.verify(read.text.encode(), by.get((key.name, key.key_hash), b""))
+            if key in proven_keys
+            and key.verify(read.text.encode(), signatures.get((key.name, key.key_hash), b""))
         ]
-        if new:
-            _trust(log, log.keys + new)
-            self.knows_keys(log, 1 + max(proved[key] for key in new))
+        if new_keys:
+            _trust(log, log.keys + new_keys)
+            self.knows_keys(log, 1 + max(proven_keys[key] for key in new_keys))
 
     def knows_keys(self, log: Log, size: int) -> None:
         """Save that the witness has seen all signing keys announced in the log's first `size` entries, so that
@@ -118,10 +125,10 @@ class Memory:
         """Return whether the log at `address` still has the origin first seen there, recording it on the first
         call.
         """
-        kept = self.folder / f"address-{sha256(address.encode()).hexdigest()[:16]}"
-        if not kept.exists():
-            _write(kept, origin)
-        return kept.read_text(encoding="utf-8") == origin
+        path = self.folder / f"address-{sha256(address.encode()).hexdigest()[:16]}"
+        if not path.exists():
+            _write(path, origin)
+        return path.read_text(encoding="utf-8") == origin
 
     def remember(self, log: Log, raw: str) -> None:
         """Save a log's latest checkpoint to disk. This must happen before it is cosigned."""

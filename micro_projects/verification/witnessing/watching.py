@@ -57,7 +57,7 @@ class Fetcher:
         """Send one bounded request and return the body. Raises `NotSigned` on any failure."""
         url = urljoin(self.address + "/", path)
         try:
-            told = bounded.answer(
+            response = bounded.answer(
                 self.client,
                 method,
                 url,
@@ -72,9 +72,9 @@ class Fetcher:
             raise NotSigned("unreachable", f"{url}: more than {LONGEST:.0f} seconds") from None
         except httpx.HTTPError as error:
             raise NotSigned("unreachable", f"{url}: {type(error).__name__}") from None
-        if told.status not in bounded.GOOD:
-            raise NotSigned("unreachable", f"{url}: {told.status}")
-        return told.body
+        if response.status not in bounded.GOOD:
+            raise NotSigned("unreachable", f"{url}: {response.status}")
+        return response.body
 
 
 def place_of(address: str) -> tuple[str, str]:
@@ -110,54 +110,56 @@ def look(
     origin = raw.split("\n", 1)[0]
     with memory.alone():
         log = memory.log(origin)
-        new = log is None
+        is_new = log is None
         keys = log.keys if log else _keys(fetcher, code, key)
-        strange = _has_strangers(raw, keys)
-        shown = _handovers(fetcher, code) if strange and (log or key) else []
-        told = [*keys, *handovers.follow(keys, shown, log.since if log else 0)]
-        head, _text_signed, read = opened(raw, Log(origin, told, None, memory.folder))
+        has_unknown_signers = _has_strangers(raw, keys)
+        rotations = _handovers(fetcher, code) if has_unknown_signers and (log or key) else []
+        candidate_keys = [*keys, *handovers.follow(keys, rotations, log.since if log else 0)]
+        head, _text_signed, signed_note = opened(raw, Log(origin, candidate_keys, None, memory.folder))
         if not origin.endswith(f"/log/{code}") or not memory.stays(f"{base}/log/{code}", origin):
             # under a new origin, a second history would look like a new log
             raise NotSigned("origin", origin)
         # Trust only the listed keys that signed, since anyone can list extra ones.
-        log = log or memory.begin([one for one in keys if key or one in read.keys], origin)
+        log = log or memory.begin(
+            [verifier for verifier in keys if key or verifier in signed_note.keys], origin
+        )
         proof = _proof(fetcher, code, log, head.size)
-        line = accept(memory, replace(log, keys=told), raw, proof, seconds())
-        memory.learn(log, read, told, shown)
-        memory.retire(log, read)
-        if not log.since and not strange:
+        line = accept(memory, replace(log, keys=candidate_keys), raw, proof, seconds())
+        memory.learn(log, signed_note, candidate_keys, rotations)
+        memory.retire(log, signed_note)
+        if not log.since and not has_unknown_signers:
             memory.knows_keys(log, head.size)
-    trusted = [note.fingerprint(one.public) for one in log.keys] if new else []
-    return Seen(code, head.size, line, trusted)
+    fingerprints = [note.fingerprint(verifier.public) for verifier in log.keys] if is_new else []
+    return Seen(code, head.size, line, fingerprints)
 
 
 def leave(seen: Seen, address: str, client: httpx.Client | None = None) -> None:
     """Submit the cosignature to the log. Raises `NotSigned("not_taken")` if the log does not accept it."""
     base, _code = place_of(address)
     try:
-        where = f"/log/{seen.log}/cosignatures?size={seen.size}"
-        Fetcher(base, client).post(where, seen.line.encode())
+        path = f"/log/{seen.log}/cosignatures?size={seen.size}"
+        Fetcher(base, client).post(path, seen.line.encode())
     except NotSigned as refused:
         raise NotSigned("not_taken", refused.detail) from None
 
 
 def _current(fetcher: Fetcher) -> str:
     """Fetch the code of the server's current log. Raises `NotSigned` unless there is exactly one."""
-    told = _json(fetcher.get("/log"))
-    logs = told if isinstance(told, list) else []
-    current = [one.get("id") for one in logs if isinstance(one, dict) and one.get("current")]
+    response = _json(fetcher.get("/log"))
+    logs = response if isinstance(response, list) else []
+    current = [log.get("id") for log in logs if isinstance(log, dict) and log.get("current")]
     if len(current) != 1 or not isinstance(current[0], str):
         raise NotSigned("no_log", fetcher.address)
     return current[0]
 
 
-def _keys(fetcher: Fetcher, code: str, given: str) -> list[note.Verifier]:
-    """Parse the key line `given`, or else fetch the log's own keys. Raises `NotSigned` if invalid."""
-    lines = [given] if given else _text(fetcher.get(f"/log/{code}/key")).splitlines()
+def _keys(fetcher: Fetcher, code: str, key_line: str) -> list[note.Verifier]:
+    """Parse the key line `key_line`, or else fetch the log's own keys. Raises `NotSigned` if invalid."""
+    lines = [key_line] if key_line else _text(fetcher.get(f"/log/{code}/key")).splitlines()
     try:
         return [note.parse_key(line) for line in lines]
-    except note.BadNote as bad:
-        raise NotSigned("unreadable", str(bad)) from None
+    except note.BadNote as error:
+        raise NotSigned("unreadable", str(error)) from None
 
 
 def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
@@ -165,8 +167,10 @@ def _has_strangers(raw: str, keys: list[note.Verifier]) -> bool:
     suggests a key rotation.
     """
     with suppress(note.BadNote):
-        signing = {one.key_hash for one in note.split(raw)[1] if raw.startswith(f"{one.name}\n")}
-        return bool(signing - {one.key_hash for one in keys})
+        signer_hashes = {
+            signer.key_hash for signer in note.split(raw)[1] if raw.startswith(f"{signer.name}\n")
+        }
+        return bool(signer_hashes - {signer.key_hash for signer in keys})
     return False
 
 
@@ -181,8 +185,8 @@ def _proof(fetcher: Fetcher, code: str, log: Log, size: int) -> list[bytes]:
     """Fetch the consistency proof from the last checkpoint seen to `size`; empty if none is needed."""
     if log.last is None or not 0 < log.last.size < size:
         return []
-    told = _json(fetcher.get(f"/log/{code}/proof/consistency?from={log.last.size}&to={size}"))
-    nodes = told.get("proof") if isinstance(told, dict) else None
+    response = _json(fetcher.get(f"/log/{code}/proof/consistency?from={log.last.size}&to={size}"))
+    nodes = response.get("proof") if isinstance(response, dict) else None
     if not isinstance(nodes, list) or len(nodes) > MOST_NODES:
         raise NotSigned("unreadable", "proof")
     try:

@@ -54,16 +54,19 @@ class Page:
     """Random token of the review page. Submitting the same page twice yields the same receipt."""
 
 
-def _page(sent: Any) -> Page:
+def _page(form_data: Any) -> Page:
     """Parse a submitted ballot's ranks or points, list order, filter and comparison fields.
 
     Project codes are validated later, by the ballot rules.
     """
-    beside = {name[len(BESIDE) :]: sent[name] for name in sent if name.startswith(BESIDE)}
-    typed = {
-        name: text.clean_line(sent.get(name, "")) for name in ("do", "words", "grid", "kind", "cost", "sheet")
+    ranks_or_points = {name[len(BESIDE) :]: form_data[name] for name in form_data if name.startswith(BESIDE)}
+    fields = {
+        name: text.clean_line(form_data.get(name, ""))
+        for name in ("do", "words", "grid", "kind", "cost", "sheet")
     }
-    return Page(beside, sent.get("order", ""), compared=tuple(sent.getlist("compared")), **typed)
+    return Page(
+        ranks_or_points, form_data.get("order", ""), compared=tuple(form_data.getlist("compared")), **fields
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,7 +148,7 @@ class BallotForm(Form):
     def named(self, form: str) -> list[str]:
         """Return the codes of the projects the voter ticked or typed something for, valid or not."""
         if form in ("ranked", "points"):
-            return [code for code, typed in self.page.data.beside.items() if typed.strip()]
+            return [code for code, value in self.page.data.beside.items() if value.strip()]
         return list(self.choices.data or ())
 
 
@@ -154,7 +157,7 @@ class VoidForm(Form):
 
     ground = SelectField(
         _l("程序上的理由"),
-        choices=[SelectChoice(code, _l(words)) for code, words in GROUNDS.items() if code != UPHELD],
+        choices=[SelectChoice(code, _l(label)) for code, label in GROUNDS.items() if code != UPHELD],
     )
     reason = TextAreaField(
         _l("事情经过"),

@@ -38,5 +38,5 @@ def kept(at: str, now: datetime, life: timedelta | None = LIFE) -> Kept | None:
     """Return the ballot receipt stored in the session for the page at URL `at`, or None if it was replaced or has
     expired.
     """
-    found = read_secret(at, now, life)
-    return Kept(*found) if found else None
+    stored = read_secret(at, now, life)
+    return Kept(*stored) if stored else None

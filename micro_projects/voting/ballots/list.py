@@ -96,24 +96,26 @@ def offered(place_id: int, lines: Sequence[BallotLine]) -> Offered:
     """Return the filter options for these projects, omitting categories and cost limits that would match them all."""
     if not lines:
         return Offered([], [], [])
-    grids = [g.name for g in places.grids(place_id) if any(names(line.location, g.name) for line in lines)]
-    kinds = [(kind, _(word)) for kind, word in KINDS.items() if any(line.kind == kind for line in lines)]
+    grids = [
+        grid.name for grid in places.grids(place_id) if any(names(line.location, grid.name) for line in lines)
+    ]
+    kinds = [(kind, _(label)) for kind, label in KINDS.items() if any(line.kind == kind for line in lines)]
     costs = [line.cost.fen for line in lines]
-    between = [Money(fen) for fen in COSTS if min(costs) <= fen < max(costs)]
-    return Offered(grids, kinds if len(kinds) > 1 else [], between)
+    cost_limits = [Money(fen) for fen in COSTS if min(costs) <= fen < max(costs)]
+    return Offered(grids, kinds if len(kinds) > 1 else [], cost_limits)
 
 
 def order(said: str, lines: Sequence[BallotLine], chance: Random) -> list[BallotLine]:
     """Return the ballot's projects in the order of the space-separated positions in `said`, or shuffled if it is
     empty or invalid. No random seed is stored.
     """
-    by_place = {str(line.place): line for line in lines}
-    named = said.split()
-    if len(named) == len(lines) and set(named) == by_place.keys():
-        return [by_place[place] for place in named]
-    drawn = list(lines)
-    chance.shuffle(drawn)
-    return drawn
+    by_position = {str(line.place): line for line in lines}
+    positions = said.split()
+    if len(positions) == len(lines) and set(positions) == by_position.keys():
+        return [by_position[position] for position in positions]
+    shuffled = list(lines)
+    chance.shuffle(shuffled)
+    return shuffled
 
 
 def order_said(lines: Sequence[BallotLine]) -> str:
@@ -132,19 +134,23 @@ def listed(lines: Sequence[BallotLine], form: BallotForm, ballot_form: str, soug
     """Return the ballot's list items, with what the voter ticked or typed: those matching the filter, and chosen
     ones that do not match but stay visible.
     """
-    named, typed = set(form.named(ballot_form)), form.page.data.beside
-    against = _against(lines)
-    found: list[Item] = []
-    kept: list[Item] = []
-    everything = sought_ == Sought()
+    chosen_codes, ranks_or_points = set(form.named(ballot_form)), form.page.data.beside
+    rivals = _against(lines)
+    matching: list[Item] = []
+    chosen_unmatched: list[Item] = []
+    is_unfiltered = sought_ == Sought()
     for line in lines:
-        finds = everything or sought_.finds(line)
-        if finds or line.code in named:
-            (found if finds else kept).append(_item(line, line.code in named, typed, against))
-    return Listed(found, kept)
+        matches = is_unfiltered or sought_.finds(line)
+        if matches or line.code in chosen_codes:
+            (matching if matches else chosen_unmatched).append(
+                _item(line, line.code in chosen_codes, ranks_or_points, rivals)
+            )
+    return Listed(matching, chosen_unmatched)
 
 
-def _item(line: BallotLine, chosen: bool, typed: Mapping[str, str], against: Mapping[str, str]) -> Item:
+def _item(
+    line: BallotLine, chosen: bool, ranks_or_points: Mapping[str, str], rivals: Mapping[str, str]
+) -> Item:
     """Build the display item for one project on the ballot, naming any projects it excludes."""
     return Item(
         line.code,
@@ -154,20 +160,20 @@ def _item(line: BallotLine, chosen: bool, typed: Mapping[str, str], against: Map
         line.location,
         url_for("proposals.proposal", code=line.code),
         chosen,
-        typed.get(line.code, ""),
-        _(ONE_OF, titles=against[line.code]) if line.code in against else "",
+        ranks_or_points.get(line.code, ""),
+        _(ONE_OF, titles=rivals[line.code]) if line.code in rivals else "",
         photo=url_for("files.photo", token=line.photo, width=480) if line.photo else "",
     )
 
 
 def _against(lines: Sequence[BallotLine]) -> dict[str, str]:
     """Map each project in an exclusive group to the joined titles of the group's other projects."""
-    found = {}
+    rivals = {}
     for line in lines:
         if line.group:
             others = [other.title for other in lines if other.group == line.group and other is not line]
-            found[line.code] = _("、").join(f"“{title}”" for title in others)
-    return {code: titles for code, titles in found.items() if titles}
+            rivals[line.code] = _("、").join(f"“{title}”" for title in others)
+    return {code: titles for code, titles in rivals.items() if titles}
 
 
 def clashing(chosen: Sequence[BallotLine]) -> list[str]:
@@ -188,16 +194,16 @@ class Row(NamedTuple):
 
 def side_by_side(shown: Sequence[BallotLine], texts: Mapping[str, Told]) -> list[Row]:
     """Build the comparison table for the projects, omitting rows that are empty for all of them."""
-    against, none = _against(shown), Told("", "", "", "")
-    told = [texts.get(line.code, none) for line in shown]
+    rivals, empty_text = _against(shown), Told("", "", "", "")
+    project_texts = [texts.get(line.code, empty_text) for line in shown]
     rows = [
         Row(_("费用"), [str(line.cost) for line in shown]),
         Row(_("类别"), [_(KINDS[line.kind]) if line.kind else "" for line in shown]),
         Row(_("地点"), [line.location for line in shown]),
-        Row(_("要解决的问题"), [_excerpt(text.problem) for text in told]),
-        Row(_("解决方案"), [_excerpt(text.wish) for text in told]),
-        Row(_("谁受益"), [_excerpt(text.beneficiaries) for text in told]),
-        Row(_("互斥"), [against.get(line.code, "") for line in shown]),
+        Row(_("要解决的问题"), [_excerpt(text.problem) for text in project_texts]),
+        Row(_("解决方案"), [_excerpt(text.wish) for text in project_texts]),
+        Row(_("谁受益"), [_excerpt(text.beneficiaries) for text in project_texts]),
+        Row(_("互斥"), [rivals.get(line.code, "") for line in shown]),
     ]
     return [row for row in rows if any(row.values)]
 
@@ -214,5 +220,5 @@ def shorten_texts(texts: Mapping[str, Told]) -> Mapping[str, Told]:
 
 def _excerpt(text: str) -> str:
     """Collapse whitespace and truncate the text to `_EXCERPT` characters plus an ellipsis."""
-    plain = " ".join(text.split())
-    return plain if len(plain) <= _EXCERPT else f"{plain[:_EXCERPT]}…"
+    collapsed = " ".join(text.split())
+    return collapsed if len(collapsed) <= _EXCERPT else f"{collapsed[:_EXCERPT]}…"

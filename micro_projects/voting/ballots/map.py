@@ -19,13 +19,13 @@ def on_ballot(listed: Listed) -> tuple[Listed, Located | None]:
     """
     items = [*listed.items, *listed.kept]
     points = point_queries.of([item.code for item in items])
-    rows = [Row(n, item.code, item.title, f"#p-{item.code}") for n, item in enumerate(items, 1)]
-    shown = point_showing.located(rows, points)
-    if shown is None:
+    rows = [Row(number, item.code, item.title, f"#p-{item.code}") for number, item in enumerate(items, 1)]
+    project_map = point_showing.located(rows, points)
+    if project_map is None:
         return listed, None
     grids = point_showing.grid_names(points)
-    numbered = [_told(item, n, grids.get(item.code, "")) for n, item in enumerate(items, 1)]
-    return Listed(numbered[: len(listed.items)], numbered[len(listed.items) :]), shown
+    numbered = [_told(item, number, grids.get(item.code, "")) for number, item in enumerate(items, 1)]
+    return Listed(numbered[: len(listed.items)], numbered[len(listed.items) :]), project_map
 
 
 def _told(item: Item, number: int, grid: str) -> Item:
@@ -40,12 +40,12 @@ def on_page(projects: Sequence[RoundProject]) -> Located | None:
 
     Imported projects are omitted. One query.
     """
-    ours = [line for line in projects if line.proposal_id is not None]
+    with_proposals = [line for line in projects if line.proposal_id is not None]
     rows = [
         Row(_number(line.code), line.code, line.title, url_for("proposals.proposal", code=line.code))
-        for line in ours
+        for line in with_proposals
     ]
-    return point_showing.located(rows, point_queries.of([line.code for line in ours]))
+    return point_showing.located(rows, point_queries.of([line.code for line in with_proposals]))
 
 
 def _number(code: str) -> int:

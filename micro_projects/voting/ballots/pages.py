@@ -75,13 +75,15 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         barred = DAYS_OWED
     open_ = in_time and not barred
     lines = ballot_queries.lines(round_.id) if open_ and way.mine.voter else []
-    asked = form.page.data
+    page_state = form.page.data
     key = continuity.derive_key(round_.code, way.voter_key)
-    order = ballot_list.order(asked.order, lines, continuity.make_shuffler(key))
-    sought = ballot_list.Sought()
-    if asked.do == "filter":
-        sought = ballot_list.sought(asked.words, asked.grid, asked.kind, asked.cost)
-    listed, map_ = ballot_map.on_ballot(ballot_list.listed(order, form, round_.form, sought))
+    order = ballot_list.order(page_state.order, lines, continuity.make_shuffler(key))
+    project_filter = ballot_list.Sought()
+    if page_state.do == "filter":
+        project_filter = ballot_list.sought(
+            page_state.words, page_state.grid, page_state.kind, page_state.cost
+        )
+    projects, map_ = ballot_map.on_ballot(ballot_list.listed(order, form, round_.form, project_filter))
     page = _page(
         "voting/ballots/vote.html",
         round_,
@@ -90,12 +92,12 @@ def choosing(round_: Round, form: BallotForm, way: Way, refused: Refused | None 
         open=open_,
         at=now(),
         barred=translate_refusal(barred, {}) if barred else (),
-        items=listed.items,
-        kept=listed.kept,
+        items=projects.items,
+        kept=projects.kept,
         map=map_,
         texts=ballot_list.shorten_texts(ballot_queries.load_texts(round_.id)) if lines else {},
         ballot_key=key,
-        sought=sought,
+        sought=project_filter,
         offered=ballot_list.offered(round_.place_id, lines),
         order=ballot_list.order_said(order),
         terms=ballot_queries.terms_of(round_, lines),
@@ -133,7 +135,7 @@ def reviewing(round_: Round, form: BallotForm, way: Way, wrong: Refused | None =
         chosen=chosen,
         total=Money(sum(line.cost.fen for line, _points in chosen)),
         clashing=ballot_list.clashing([line for line, _points in chosen]),
-        left=round_.points - sum(int(n) for n in ballot.points),
+        left=round_.points - sum(int(points) for points in ballot.points),
         word_limit=WORD,
         sheet=form.page.data.sheet or secrets.token_urlsafe(16),
         refused=translate_refusal(wrong.refusal, wrong.facts) if wrong else (),
@@ -145,27 +147,29 @@ def _chosen(lines: Sequence[BallotLine], ballot: Ballot) -> list[tuple[BallotLin
     """Return the chosen projects in ballot order, each with its points (0 unless it is a points ballot)."""
     by_code = {line.code: line for line in lines}
     points = ballot.points or (0,) * len(ballot.projects)
-    return [(by_code[code], int(n)) for code, n in zip(ballot.projects, points, strict=True)]
+    return [(by_code[code], int(amount)) for code, amount in zip(ballot.projects, points, strict=True)]
 
 
 def comparing(round_: Round, form: BallotForm, way: Way) -> Response:
     """Render two or three projects side by side, preserving the ballot's choices. More than three gives 422."""
     lines = ballot_queries.lines(round_.id)
-    asked = form.page.data.compared or form.named(round_.form)[: ballot_list.SIDE_BY_SIDE]
-    compared = [line for line in lines if line.code in asked]
+    requested_codes = form.page.data.compared or form.named(round_.form)[: ballot_list.SIDE_BY_SIDE]
+    compared = [line for line in lines if line.code in requested_codes]
     too_many = len(compared) > ballot_list.SIDE_BY_SIDE
-    shown = [] if too_many or len(compared) < 2 else compared
+    displayed_lines = [] if too_many or len(compared) < 2 else compared
     page = _page(
         "voting/ballots/compare.html",
         round_,
         form,
         way,
         lines=lines,
-        asked=asked,
+        asked=requested_codes,
         too_many=too_many,
         most=ballot_list.SIDE_BY_SIDE,
-        rows=ballot_list.side_by_side(shown, ballot_queries.told(round_.id, [line.code for line in shown])),
-        shown=shown,
+        rows=ballot_list.side_by_side(
+            displayed_lines, ballot_queries.told(round_.id, [line.code for line in displayed_lines])
+        ),
+        shown=displayed_lines,
     )
     return build_uncached_response(page, 422 if too_many else 200)
 
@@ -182,9 +186,9 @@ def cast(round_: Round, way: Way, receipt: Receipt | None, word: str, at: dateti
 
     Other clients get the page directly.
     """
-    to = kept.keep(way.cast, round_.code, receipt, word, at)
+    receipt_url = kept.keep(way.cast, round_.code, receipt, word, at)
     if by_browser():
-        return build_uncached_response(redirect(to, 303))
+        return build_uncached_response(redirect(receipt_url, 303))
     return was_cast(round_, way, kept.of(round_.code, receipt, word))
 
 
@@ -199,15 +203,21 @@ def was_cast(round_: Round, way: Way, ballot: Kept) -> Response:
     return build_uncached_response(_page("voting/ballots/cast.html", round_, None, way, ballot=ballot))
 
 
-def _page(template: str, round_: Round, form: BallotForm | None, way: Way, **shown: Any) -> str:
+def _page(template: str, round_: Round, form: BallotForm | None, channel_context: Way, **context: Any) -> str:
     """Render a ballot template with the round, form and the voting channel's navigation."""
     return render_template(
-        template, round=round_, title=pages.title_of(round_), form=form, way=way, crumbs=way.crumbs, **shown
+        template,
+        round=round_,
+        title=pages.title_of(round_),
+        form=form,
+        way=channel_context,
+        crumbs=channel_context.crumbs,
+        **context,
     )
 
 
 def build_uncached_response(page: Any, status: int = 200) -> Response:
     """Return `page` as a response with ``Cache-Control: no-store``."""
-    answer = page if isinstance(page, Response) else Response(page, status, mimetype="text/html")
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+    response = page if isinstance(page, Response) else Response(page, status, mimetype="text/html")
+    response.headers["Cache-Control"] = "no-store"
+    return response

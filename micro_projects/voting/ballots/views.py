@@ -28,9 +28,12 @@ from micro_projects.web.secret_flash import by_browser
 
 def _way(round_: Round) -> Way:
     """Return the ballot pages' URLs for a signed-in voter, with their voting status and breadcrumbs."""
-    mine = queries.mine_of(round_.id, get_actor().id)
+    voter_status = queries.mine_of(round_.id, get_actor().id)
     return replace(
-        _addresses(round_), mine=mine, crumbs=pages.breadcrumbs(round_), voter_key=f"person {get_actor().id}"
+        _addresses(round_),
+        mine=voter_status,
+        crumbs=pages.breadcrumbs(round_),
+        voter_key=f"person {get_actor().id}",
     )
 
 
@@ -62,11 +65,11 @@ def review(code: str) -> Any:
     return ballot_pages.step(round_, BallotForm(), _way(round_))
 
 
-def _taken(code: str, sent: Sent, by: Actor, epoch: int | None = None) -> Response:
+def _taken(code: str, submission: Sent, by: Actor, epoch: int | None = None) -> Response:
     """Cast the signed-in voter's ballot and respond with its receipt, by redirect for a browser."""
-    word = sent.own_word()
+    word = submission.own_word()
     receipt, at = together(
-        actions.Sent(by, code, sent.ballot, word, sent.page.sheet, epoch), actions.cast_all
+        actions.Sent(by, code, submission.ballot, word, submission.page.sheet, epoch), actions.cast_all
     )
     if by_browser():
         return ballot_pages.lead_on(code, url_for("voting.cast", code=code), receipt, word, at)
@@ -80,12 +83,12 @@ def _taken_at_once(code: str) -> Response | None:
     Returns the receipt response, or None, leaving the request to the ordinary view, if the voter is not signed in,
     wants to change the ballot or is refused.
     """
-    sent, named = Sent.of(request.form), sessions.named()
-    if named is None or sent.change:
+    submission, identity = Sent.of(request.form), sessions.named()
+    if identity is None or submission.change:
         return None
-    person_id, epoch = named
+    person_id, epoch = identity
     try:
-        return _taken(code, sent, Actor(person_id, "", (), ()), epoch)
+        return _taken(code, submission, Actor(person_id, "", (), ()), epoch)
     except Refused:
         return None
 
@@ -94,12 +97,12 @@ def _taken_at_once(code: str) -> Response | None:
 @allow("ballot.cast", first=_taken_at_once)
 def cast(code: str) -> Any:
     """Cast or replace the voter's ballot (until closing) and redirect to the receipt."""
-    sent = Sent.of(request.form)
-    if sent.change:
+    submission = Sent.of(request.form)
+    if submission.change:
         round_ = queries.round_or_404(code)
         return ballot_pages.choosing(round_, BallotForm(), _way(round_))
     try:
-        return _taken(code, sent, get_actor())
+        return _taken(code, submission, get_actor())
     except Refused as refused:
         round_ = queries.round_or_404(code)
         return ballot_pages.not_cast(round_, BallotForm(), _way(round_), refused)
@@ -112,14 +115,14 @@ def was_cast(code: str) -> Any:
     has closed.
     """
     round_ = queries.round_or_404(code)
-    way = _addresses(round_)
-    ballot = kept.kept(way.cast, now(), None)
-    if ballot is None or not _stands(round_, ballot):
+    context = _addresses(round_)
+    receipt = kept.kept(context.cast, now(), None)
+    if receipt is None or not _stands(round_, receipt):
         return ballot_pages.build_uncached_response(redirect(url_for("voting.recorded", code=code), 303))
-    return ballot_pages.was_cast(round_, way, ballot)
+    return ballot_pages.was_cast(round_, context, receipt)
 
 
-def _stands(round_: Round, ballot: Kept) -> bool:
+def _stands(round_: Round, receipt: Kept) -> bool:
     """Return whether the receipt may still be shown: the round is open and this is the voter's current ballot.
 
     A receipt reveals nothing about the ballot until the count.
@@ -127,7 +130,7 @@ def _stands(round_: Round, ballot: Kept) -> bool:
     if round_.state != "open":
         return False
     entry = queries.voter_of(round_.id, get_actor().id)
-    return not ballot.code or (entry is not None and casting.stands(round_.id, entry, ballot.seal))
+    return not receipt.code or (entry is not None and casting.stands(round_.id, entry, receipt.seal))
 
 
 @bp.get("/rounds/<code>/recorded")
@@ -135,17 +138,17 @@ def _stands(round_: Round, ballot: Kept) -> bool:
 def recorded(code: str) -> Any:
     """Show whether a ballot is recorded in the voter's name, never its content."""
     round_ = queries.round_or_404(code)
-    mine = queries.mine_of(round_.id, get_actor().id)
-    ballot = kept.kept(_addresses(round_).cast, now(), None)
+    voter_status = queries.mine_of(round_.id, get_actor().id)
+    receipt = kept.kept(_addresses(round_).cast, now(), None)
     page = render_template(
         "voting/ballots/recorded.html",
         round=round_,
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
-        mine=mine,
+        mine=voter_status,
         open=round_.state == "open" and now() < round_.closes_at,
-        barred=rules.barred(round_.channels, "web", mine.channel) is not None,
-        receipt=bool(ballot and ballot.code and _stands(round_, ballot)),
-        channel=_(rules.CHANNELS[mine.channel]) if mine.channel else "",
+        barred=rules.barred(round_.channels, "web", voter_status.channel) is not None,
+        receipt=bool(receipt and receipt.code and _stands(round_, receipt)),
+        channel=_(rules.CHANNELS[voter_status.channel]) if voter_status.channel else "",
     )
     return ballot_pages.build_uncached_response(page)

@@ -46,14 +46,14 @@ class Busy(NamedTuple):
 
 def busy(shift_id: int, now: datetime) -> Busy:
     """Count a shift's check-ins and their used, lapsed and waiting codes, in one query."""
-    gone = or_(BoothCheckin.cancelled_at.is_not(None), BoothCheckin.expires_at <= now)
+    has_lapsed = or_(BoothCheckin.cancelled_at.is_not(None), BoothCheckin.expires_at <= now)
     query = select(
         func.count(),
         code_queries.number_of(BoothCheckin.used),
-        code_queries.number_of(and_(~BoothCheckin.used, gone)),
+        code_queries.number_of(and_(~BoothCheckin.used, has_lapsed)),
     ).where(BoothCheckin.shift_id == shift_id)
-    given, used, lapsed = db.session.execute(query).one()
-    return Busy(given, used, lapsed, given - used - lapsed)
+    issued, used, lapsed = db.session.execute(query).one()
+    return Busy(issued, used, lapsed, issued - used - lapsed)
 
 
 def typed(shift: BoothShift, code: str) -> BoothCheckin | None:

@@ -56,9 +56,9 @@ def _start(shift: BoothShift, form: BoothCode, status: int = 200) -> Response:
         start=_home(shift),
     )
     take_back(_cast(shift), now())
-    answer = unkept(Response(page, status))
-    code_ticket.end(answer, _home(shift))
-    return answer
+    response = unkept(Response(page, status))
+    code_ticket.end(response, _home(shift))
+    return response
 
 
 def _home(shift: BoothShift) -> str:
@@ -80,9 +80,9 @@ def tablet_typed(token: str) -> Any:
         form.code.data, form.code.raw_data = "", None  # Do not show the input to the next voter.
         return _start(shift, form, refused.refusal.status)
     take_back(_cast(shift), now())
-    answer = unkept(redirect(url_for("voting.tablet_ballot", token=token), 303))
-    code_ticket.begin(answer, Proof("booth", checkin.id), _home(shift), now())
-    return answer
+    response = unkept(redirect(url_for("voting.tablet_ballot", token=token), 303))
+    code_ticket.begin(response, Proof("booth", checkin.id), _home(shift), now())
+    return response
 
 
 def _shown(token: str) -> Shown | None:
@@ -101,13 +101,13 @@ def _shown(token: str) -> Shown | None:
     return Shown(proof, round_, _way(shift, queries.mine(round_.id, checkin.entry_id)))
 
 
-def _way(shift: BoothShift, mine: Mine) -> Way:
+def _way(shift: BoothShift, voter_status: Mine) -> Way:
     """Return the navigation URLs and base template for voting on the booth tablet."""
     return Way(
         choose=url_for("voting.tablet_step", token=shift.token),
         cast=_cast(shift),
         leave=_home(shift),
-        mine=mine,
+        mine=voter_status,
         frame=FRAME,
     )
 
@@ -126,26 +126,30 @@ def _over(token: str) -> Response:
 @allow("ballot.cast_by_code")
 def tablet_ballot(token: str) -> Any:
     """Show an empty ballot on the tablet."""
-    at = _shown(token)
-    if at is None:
+    context = _shown(token)
+    if context is None:
         return _over(token)
-    return private(ballot_pages.choosing(at.round, BallotForm(formdata=None), at.way))
+    return private(ballot_pages.choosing(context.round, BallotForm(formdata=None), context.way))
 
 
 @bp.post("/booth/<token>/ballot")
 @allow("ballot.cast_by_code")
 def tablet_step(token: str) -> Any:
     """Filter, compare or review the choices on the tablet. Writes nothing."""
-    at = _shown(token)
-    return _over(token) if at is None else private(ballot_pages.step(at.round, BallotForm(), at.way))
+    context = _shown(token)
+    return (
+        _over(token)
+        if context is None
+        else private(ballot_pages.step(context.round, BallotForm(), context.way))
+    )
 
 
 @bp.post("/booth/<token>/cast")
 @allow("ballot.cast_by_code")
 def tablet_cast(token: str) -> Any:
     """Cast the tablet's ballot, using up the one-time code."""
-    at = _shown(token)
-    return _over(token) if at is None else code_views.cast(at, at.way.leave)
+    context = _shown(token)
+    return _over(token) if context is None else code_views.cast(context, context.way.leave)
 
 
 @bp.get("/booth/<token>/cast")

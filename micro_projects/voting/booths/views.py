@@ -88,9 +88,9 @@ def open_booth(code: str) -> Any:
     )
 
 
-def _local(typed: datetime) -> datetime:
+def _local(naive: datetime) -> datetime:
     """Interpret a naive date and time as local time."""
-    return typed.replace(tzinfo=ZONE)
+    return naive.replace(tzinfo=ZONE)
 
 
 @bp.get("/rounds/<code>/booths/<int:number>")
@@ -106,11 +106,11 @@ def _shift(
     shift: BoothShift,
     form: FindVoter,
     voters: Sequence[Voter] | None,
-    given: CheckedIn | None = None,
+    checked_in: CheckedIn | None = None,
     refused: Refused | None = None,
 ) -> Response:
     """Render a booth shift's check-in page, with voter search, the tablet's QR code and any code just issued."""
-    tablet = code_printing.on_this_server(url_for("voting.tablet", token=shift.token))
+    tablet_url = code_printing.on_this_server(url_for("voting.tablet", token=shift.token))
     return code_pages.finding(
         "voting/booths/booth_shift.html",
         round_,
@@ -121,9 +121,9 @@ def _shift(
         open=code_rules.receives(round_.state, shift, now()),
         over=shift.closed_at is not None or now() >= shift.ends_at or round_.state == "void",
         busy=booth_queries.busy(shift.id, now()),
-        tablet=readable(tablet),
-        square=draw_qr_code(tablet),
-        given=given,
+        tablet=readable(tablet_url),
+        square=draw_qr_code(tablet_url),
+        given=checked_in,
     )
 
 
@@ -143,25 +143,25 @@ def check_in(code: str, number: int) -> Any:
     """Check a voter in and redirect to the page that shows the one-time code."""
     round_, by = _mine(code), get_actor()
     shift = booth_queries.shift_or_404(round_.id, number)
-    here = url_for("voting.given_code", code=code, number=number)
+    code_url = url_for("voting.given_code", code=code, number=number)
 
-    def check(at: datetime) -> CheckedIn:
+    def check_in_voter(at: datetime) -> CheckedIn:
         """Check in the selected voter and return their one-time code."""
-        to = code_queries.recipient(round_.id, request.form.get("entry", ""))
-        return booth_actions.check_in(by, round_, shift, to.entry_id, at)
+        recipient = code_queries.recipient(round_.id, request.form.get("entry", ""))
+        return booth_actions.check_in(by, round_, shift, recipient.entry_id, at)
 
-    def show(given: CheckedIn) -> Response:
+    def show_code(checked_in: CheckedIn) -> Response:
         """Show the issued one-time code, by redirect for a browser."""
-        theirs = store_secret(here, [given.code, given.expires_at.isoformat()], now())
+        redirect_url = store_secret(code_url, [checked_in.code, checked_in.expires_at.isoformat()], now())
         if by_browser():
-            return ballot_pages.build_uncached_response(redirect(theirs, 303))
-        return _shift(round_, shift, FindVoter(formdata=None), None, given)
+            return ballot_pages.build_uncached_response(redirect(redirect_url, 303))
+        return _shift(round_, shift, FindVoter(formdata=None), None, checked_in)
 
     return handle_form(
         None,
-        check,
+        check_in_voter,
         lambda refused: _shift(round_, shift, FindVoter(formdata=None), None, refused=refused),
-        show,
+        show_code,
         within=begin_write,
     )
 
@@ -172,11 +172,11 @@ def given_code(code: str, number: int) -> Any:
     """Show the one-time code just issued; redirect to the shift's page once the session no longer holds it."""
     round_ = _mine(code)
     shift = booth_queries.shift_or_404(round_.id, number)
-    found = read_secret(url_for("voting.given_code", code=code, number=number), now())
-    if found is None:
+    stored = read_secret(url_for("voting.given_code", code=code, number=number), now())
+    if stored is None:
         return redirect(url_for("voting.booth_shift", code=code, number=number), 303)
-    given = CheckedIn(found[0], datetime.fromisoformat(found[1]))
-    return _shift(round_, shift, FindVoter(formdata=None), None, given)
+    checked_in = CheckedIn(stored[0], datetime.fromisoformat(stored[1]))
+    return _shift(round_, shift, FindVoter(formdata=None), None, checked_in)
 
 
 @bp.post("/rounds/<code>/booths/<int:number>/close")

@@ -98,7 +98,7 @@ def _may_have(round_id: int, entries: list[int]) -> int:
 
 def _cancel(round_id: int, entries: list[int], now: datetime) -> int:
     """Cancel these voters' active letter codes and return how many were cancelled."""
-    ended = (
+    statement = (
         update(VotingCode)
         .where(
             VotingCode.round_id == round_id,
@@ -108,7 +108,7 @@ def _cancel(round_id: int, entries: list[int], now: datetime) -> int:
         .values(cancelled_at=now)
         .returning(VotingCode.id)
     )
-    return len(db.session.execute(ended).all())
+    return len(db.session.execute(statement).all())
 
 
 def root_of(macs: list[bytes]) -> bytes:
@@ -140,18 +140,18 @@ def _use_letter(round_id: int, code_id: int) -> int:
 
     The code can be used again until closing.
     """
-    used = (
+    statement = (
         update(VotingCode)
         .where(VotingCode.id == code_id, VotingCode.round_id == round_id, VotingCode.cancelled_at.is_(None))
         .values(used=True)
         .returning(VotingCode.entry_id)
     )
-    return require_found(db.session.execute(used).scalar(), code_rules.CANCELLED)
+    return require_found(db.session.execute(statement).scalar(), code_rules.CANCELLED)
 
 
 def _use_checkin(round_id: int, checkin_id: int) -> int:
     """Use up a booth code and return its roll entry id. Raises `Refused` if it was used or cancelled."""
-    used = (
+    statement = (
         update(BoothCheckin)
         .where(
             BoothCheckin.id == checkin_id,
@@ -162,10 +162,10 @@ def _use_checkin(round_id: int, checkin_id: int) -> int:
         .values(used=True)
         .returning(BoothCheckin.entry_id)
     )
-    entry_id = db.session.execute(used).scalar()
+    entry_id = db.session.execute(statement).scalar()
     if entry_id is None:
-        spent = db.session.scalar(select(BoothCheckin.used).where(BoothCheckin.id == checkin_id))
-        raise Refused(code_rules.USED if spent else code_rules.LAPSED)
+        was_used = db.session.scalar(select(BoothCheckin.used).where(BoothCheckin.id == checkin_id))
+        raise Refused(code_rules.USED if was_used else code_rules.LAPSED)
     return entry_id
 
 

@@ -28,7 +28,7 @@ def codes() -> Iterator[Finding]:
     macs: dict[int, list[bytes]] = defaultdict(list)
     for run_id, mac in db.session.execute(select(VotingCode.run_id, VotingCode.mac)):
         macs[run_id].append(mac)
-    said = dict(_said())
+    published = dict(_said())
     query = select(CodeRun, SubjectRow.code).join(SubjectRow, SubjectRow.id == CodeRun.round_id)
     for run, code in db.session.execute(query.order_by(CodeRun.id)):
         stored = macs[run.id]
@@ -37,11 +37,13 @@ def codes() -> Iterator[Finding]:
             yield Finding(
                 ONE_BALLOT, f"round {code}: the codes of letters run {run.number} are not those printed"
             )
-        if said.get((run.round_id, run.number), figures) != figures:
+        if published.get((run.round_id, run.number), figures) != figures:
             yield Finding(ONE_BALLOT, f"round {code}: letters run {run.number} was disclosed otherwise")
-    going = select(Round.id).where(Round.state.in_(("frozen", "open")))
-    live = exists().where(VotingCode.cancelled_at.is_(None), VotingCode.round_id.in_(going))
-    if db.session.scalar(select(live)) and code_keys.letter("") is None:
+    running_rounds = select(Round.id).where(Round.state.in_(("frozen", "open")))
+    has_active_codes = exists().where(
+        VotingCode.cancelled_at.is_(None), VotingCode.round_id.in_(running_rounds)
+    )
+    if db.session.scalar(select(has_active_codes)) and code_keys.letter("") is None:
         yield Finding(ONE_BALLOT, "the key of voting codes is gone: no letter printed before can be used")
 
 
@@ -69,10 +71,10 @@ def marks() -> Iterator[Finding]:
     """Yield a finding where voters are recorded as voting by letter or at a booth without a used code, and for
     booth check-ins outside their shift's hours.
     """
-    letter = exists().where(
+    has_used_letter = exists().where(
         VotingCode.round_id == RollMark.round_id, VotingCode.entry_id == RollMark.entry_id, VotingCode.used
     )
-    checkin = exists().where(
+    has_used_checkin = exists().where(
         BoothCheckin.round_id == RollMark.round_id,
         BoothCheckin.entry_id == RollMark.entry_id,
         BoothCheckin.used,
@@ -81,20 +83,23 @@ def marks() -> Iterator[Finding]:
         select(SubjectRow.code, RollMark.channel, func.count())
         .join(SubjectRow, SubjectRow.id == RollMark.round_id)
         .where(
-            or_(and_(RollMark.channel == "letter_code", ~letter), and_(RollMark.channel == "booth", ~checkin))
+            or_(
+                and_(RollMark.channel == "letter_code", ~has_used_letter),
+                and_(RollMark.channel == "booth", ~has_used_checkin),
+            )
         )
         .group_by(SubjectRow.code, RollMark.channel)
     )
     for code, channel, count in db.session.execute(query):
         yield Finding(ONE_BALLOT, f"round {code}: {count} marks by {channel} without a code that was used")
-    outside = (
+    outside_hours = (
         select(SubjectRow.code, BoothShift.number, func.count())
         .join(BoothShift, BoothShift.round_id == SubjectRow.id)
         .join(BoothCheckin, BoothCheckin.shift_id == BoothShift.id)
         .where(or_(BoothCheckin.at < BoothShift.starts_at, BoothCheckin.expires_at > BoothShift.ends_at))
         .group_by(SubjectRow.code, BoothShift.number)
     )
-    for code, number, count in db.session.execute(outside):
+    for code, number, count in db.session.execute(outside_hours):
         yield Finding(ONE_BALLOT, f"round {code}: {count} check-ins outside the hours of booth {number}")
 
 

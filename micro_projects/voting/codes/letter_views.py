@@ -77,8 +77,8 @@ def print_letters(code: str) -> Any:
     grid = parse_integer(form.grid.data or "")
     try:
         _require_seen(round_, form)
-        to = code_queries.to_print(round_.id, grid, MOST_LETTERS)
-        return _printed(round_, to, again=False)
+        recipients = code_queries.to_print(round_.id, grid, MOST_LETTERS)
+        return _printed(round_, recipients, is_reprint=False)
     except Refused as refused:
         return _page(round_, FindVoter(formdata=None), None, refused)
 
@@ -92,7 +92,9 @@ def print_again(code: str, number: int) -> Any:
     round_, form = _mine(code), Letters()
     try:
         _require_seen(round_, form)
-        return _printed(round_, code_queries.of_run(code_queries.run_or_404(round_.id, number)), again=True)
+        return _printed(
+            round_, code_queries.of_run(code_queries.run_or_404(round_.id, number)), is_reprint=True
+        )
     except Refused as refused:
         return _page(round_, FindVoter(formdata=None), None, refused)
 
@@ -111,8 +113,8 @@ def print_one(code: str) -> Any:
     """Print one letter for a voter identified at the counter, cancelling their earlier code."""
     round_ = _mine(code)
     try:
-        to = code_queries.recipient(round_.id, request.form.get("entry", ""))
-        return _printed(round_, [to], again=True)
+        recipient = code_queries.recipient(round_.id, request.form.get("entry", ""))
+        return _printed(round_, [recipient], is_reprint=True)
     except Refused as refused:
         return _page(round_, FindVoter(formdata=None), None, refused)
 
@@ -125,16 +127,16 @@ def _require_seen(round_: Round, form: Letters) -> None:
     require(form.seen.data == str(newest), code_rules.LETTER_AGAIN)
 
 
-def _printed(round_: Round, to: Sequence[Recipient], *, again: bool) -> Response:
+def _printed(round_: Round, recipients: Sequence[Recipient], *, is_reprint: bool) -> Response:
     """Generate codes, typeset the letters, activate the codes and return the PDF.
 
     Typesetting is slow, so it happens before the write transaction.
     """
     code_actions.require_printable(round_, now())
-    require(to, code_rules.NOTHING_TO_PRINT)
-    codes = {one.entry_id: base32.generate_code(LETTER_LENGTH) for one in to}
-    made = code_printing.letters(round_, to, codes, now())
+    require(recipients, code_rules.NOTHING_TO_PRINT)
+    codes = {recipient.entry_id: base32.generate_code(LETTER_LENGTH) for recipient in recipients}
+    pdf = code_printing.letters(round_, recipients, codes, now())
     by = get_actor()
     with begin_write() as at:
-        run = code_actions.issue(by, round_, codes, at, again=again)
-    return code_printing.sent(made, f"{round_.code}-letters-{run.number}")
+        run = code_actions.issue(by, round_, codes, at, again=is_reprint)
+    return code_printing.sent(pdf, f"{round_.code}-letters-{run.number}")

@@ -24,7 +24,7 @@ def finding(
     form: FindVoter,
     voters: Sequence[Voter] | None,
     refused: Refused | None = None,
-    **shown: Any,
+    **context: Any,
 ) -> Response:
     """Render a worker's page that has a voter search. `voters` is None if no search was made."""
     page = render_template(
@@ -37,7 +37,7 @@ def finding(
         most_found=code_queries.MOST_FOUND,
         channels=rules.CHANNELS,
         refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
-        **shown,
+        **context,
     )
     return ballot_pages.build_uncached_response(page, refused.refusal.status if refused else 200)
 

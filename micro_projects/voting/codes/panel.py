@@ -21,8 +21,8 @@ def without_account(round_: Round, actor: Actor | None, now: datetime) -> Markup
 
     Two queries; one after closing.
     """
-    ways = {"letter_code", "booth"} & set(round_.channels.split())
-    if round_.imported or round_.resolve_by != "residents" or round_.state == "void" or not ways:
+    channels = {"letter_code", "booth"} & set(round_.channels.split())
+    if round_.imported or round_.resolve_by != "residents" or round_.state == "void" or not channels:
         return None
     running = code_rules.before_closing(round_.state, get_closing_time(round_, now), now)
     return Markup(  # nosec B704 - a template of ours, escaped there
@@ -30,9 +30,9 @@ def without_account(round_: Round, actor: Actor | None, now: datetime) -> Markup
             "voting/_code_panel.html",
             round=round_,
             at=now,
-            letters="letter_code" in ways,
-            booths="booth" in ways,
-            shifts=booth_queries.shifts(round_.id) if running and "booth" in ways else [],
+            letters="letter_code" in channels,
+            booths="booth" in channels,
+            shifts=booth_queries.shifts(round_.id) if running and "booth" in channels else [],
             counts=code_queries.account(round_.id, now),
             running=running,
             worker=may(actor, "code.issue", round_.place_id, round_.path),

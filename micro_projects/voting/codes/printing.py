@@ -31,20 +31,23 @@ ADDRESS = "/vote"
 
 def letters(round_: Round, to: Sequence[Recipient], codes: Mapping[int, str], now: datetime) -> bytes:
     """Return the PDF of these voters' letters; `codes` is keyed by roll entry id. Two queries, about 10 ms a page."""
-    names = people.secrets([one.person_id for one in to], "name")
+    names = people.secrets([recipient.person_id for recipient in to], "name")
     with force_chinese():
         data = _said(round_, now)
-        data["letters"] = [_letter(one, names.get(one.person_id, ""), codes[one.entry_id]) for one in to]
+        data["letters"] = [
+            _letter(recipient, names.get(recipient.person_id, ""), codes[recipient.entry_id])
+            for recipient in to
+        ]
     with acquire_slot():
         return typeset("voting_letters", data, dated=now)
 
 
 def sent(made: bytes, name: str) -> Response:
     """Return the PDF as an uncached download named `name`."""
-    answer = Response(made, mimetype="application/pdf")
-    save_as(answer, f"{name}.pdf")
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+    response = Response(made, mimetype="application/pdf")
+    save_as(response, f"{name}.pdf")
+    response.headers["Cache-Control"] = "no-store"
+    return response
 
 
 def on_this_server(path: str) -> str:
@@ -52,14 +55,18 @@ def on_this_server(path: str) -> str:
     return f"{current_app.extensions['settings'].base_url}{path}"
 
 
-def _letter(to: Recipient, name: str, code: str) -> dict[str, Any]:
+def _letter(recipient: Recipient, name: str, code: str) -> dict[str, Any]:
     """Return the template data for one voting letter: name, household, voting code and QR code."""
-    where = _("%(grid)s，%(household)s", grid=to.grid, household=to.household) if to.grid else to.household
+    address = (
+        _("%(grid)s，%(household)s", grid=recipient.grid, household=recipient.household)
+        if recipient.grid
+        else recipient.household
+    )
     grouped = base32.grouped(code, LETTER_GROUP)
     # The code goes in the URL fragment, which browsers do not send and servers therefore cannot log.
     return {
         "name": name,
-        "where": where,
+        "where": address,
         "code": grouped,
         "square": draw_qr_code(f"{on_this_server(ADDRESS)}#{grouped}"),
     }
@@ -90,22 +97,22 @@ def _days(round_: Round, now: datetime) -> dict[str, str]:
 def _said(round_: Round, now: datetime) -> dict[str, Any]:
     """Return the template texts common to all of the round's letters."""
     place = queries.place_of(round_)
-    plain = readable(on_this_server(ADDRESS)).partition("://")[2]
-    explanation = readable(on_this_server(secrecy.PATH)).partition("://")[2]
-    ways = [
+    vote_url = readable(on_this_server(ADDRESS)).partition("://")[2]
+    secrecy_url = readable(on_this_server(secrecy.PATH)).partition("://")[2]
+    instructions = [
         _("用手机扫右边的二维码，按页面上的提示投票。"),
-        _("或者打开下面的网址，输入上面的投票码：") + f"\n{plain}",
+        _("或者打开下面的网址，输入上面的投票码：") + f"\n{vote_url}",
         _("不上网的，带上身份证和这封信到社区服务窗口，工作人员当面帮您。"),
     ]
-    home = round_.unit == "household"
+    by_household = round_.unit == "household"
     notes = [
         _once(round_),
         *([_("交了纸质选票，就以纸质选票为准，这个码不能再用。")] if round_.on_paper else []),
         _("码是您家的，请不要给外人看，也不要拍照发出去。信丢了，到窗口补发，旧码就作废。")
-        if home
+        if by_household
         else _("码是您本人的，请不要给别人看，也不要拍照发出去。信丢了，到窗口补发，旧码就作废。"),
         _("工作人员不会打电话问您要这个码。"),
-        _("%(secrecy)s详见 %(url)s", secrecy=secrecy.describe_secrecy(round_), url=explanation),
+        _("%(secrecy)s详见 %(url)s", secrecy=secrecy.describe_secrecy(round_), url=secrecy_url),
     ]
     return {
         **documents.frame(_("请您投票"), place.name, round_.code),
@@ -121,7 +128,7 @@ def _said(round_: Round, now: datetime) -> dict[str, Any]:
         "code_hint": _("没有字母 I、L、O、U；横线不用输"),
         "square_alt": _("打开投票页面的二维码"),
         "ways_title": _("怎么投"),
-        "ways": ways,
+        "ways": instructions,
         "notes_title": _("注意事项"),
         "notes": notes,
     }

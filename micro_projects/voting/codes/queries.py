@@ -43,12 +43,12 @@ NEWEST_RUNS = 200
 _LIVE = and_(VotingCode.round_id == RoundVoter.round_id, VotingCode.entry_id == RoundVoter.entry_id)
 
 
-def _there(query: Select[int], *own: Any) -> ColumnElement[bool]:
+def _there(query: Select[int], *tables: Any) -> ColumnElement[bool]:
     """Return an EXISTS-like condition written as a correlated scalar subquery, as in `channel_of`.
 
     PostgreSQL would turn a real EXISTS into a join planned from stale statistics.
     """
-    return query.correlate_except(*own).scalar_subquery().is_not(None)
+    return query.correlate_except(*tables).scalar_subquery().is_not(None)
 
 
 _OPEN = select(Account.person_id).where(Account.closed_at.is_(None))
@@ -88,13 +88,16 @@ def _account(round_id: int, now: datetime | None, *, closed: bool) -> Executable
         .where(VotingCode.round_id == round_id)
         .subquery()
     )
-    gone = BoothCheckin.cancelled_at.is_not(None)
+    is_cancelled = BoothCheckin.cancelled_at.is_not(None)
     checkins = (
         select(
             func.count().label("given"),
             number_of(BoothCheckin.used).label("used"),
             number_of(
-                and_(~BoothCheckin.used, true() if closed else or_(gone, BoothCheckin.expires_at <= now))
+                and_(
+                    ~BoothCheckin.used,
+                    true() if closed else or_(is_cancelled, BoothCheckin.expires_at <= now),
+                )
             ).label("lapsed"),
         )
         .where(BoothCheckin.round_id == round_id)
@@ -136,29 +139,31 @@ def of_run(run: CodeRun) -> list[Recipient]:
     """Return the voters whose voting letter from this print run is still valid and who have not voted on paper, for
     a reprint.
     """
-    live = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
-    return _at_home(run.round_id, _by_door(_recipients(run.round_id).where(live, ~ON_PAPER)))
+    has_active_code = exists().where(_LIVE, VotingCode.run_id == run.id, VotingCode.cancelled_at.is_(None))
+    return _at_home(run.round_id, _by_door(_recipients(run.round_id).where(has_active_code, ~ON_PAPER)))
 
 
 def _by_door(query: Select[*tuple[Any, ...]]) -> list[Recipient]:
     """Run a query for the addressees of voting letters and return them in door-to-door order."""
-    to = (Recipient(*row) for row in db.session.execute(query))
-    return sorted(to, key=lambda one: (door_order(one.household), one.entry_id))
+    addressees = (Recipient(*row) for row in db.session.execute(query))
+    return sorted(addressees, key=lambda addressee: (door_order(addressee.household), addressee.entry_id))
 
 
-def _at_home(round_id: int, to: list[Recipient]) -> list[Recipient]:
+def _at_home(round_id: int, addressees: list[Recipient]) -> list[Recipient]:
     """In a household round, readdress each letter to a member who still lives there.
 
     The member under whom the household votes may have moved, left or died.
     """
     if db.session.get_one(Round, round_id).unit != "household":
-        return to
-    stayed = who_stayed(round_id, [one.entry_id for one in to])
-    for n, one in enumerate(to):
-        if (other := stayed.get(one.entry_id)) is not None and other.id != one.entry_id:
-            grid = db.session.get_one(Place, other.grid_id).name if other.grid_id else None
-            to[n] = Recipient(one.entry_id, other.person_id, other.household, grid)
-    return to
+        return addressees
+    remaining_members = who_stayed(round_id, [addressee.entry_id for addressee in addressees])
+    for index, addressee in enumerate(addressees):
+        if (
+            member := remaining_members.get(addressee.entry_id)
+        ) is not None and member.id != addressee.entry_id:
+            grid = db.session.get_one(Place, member.grid_id).name if member.grid_id else None
+            addressees[index] = Recipient(addressee.entry_id, member.person_id, member.household, grid)
+    return addressees
 
 
 def recipient(round_id: int, entry_code: str) -> Recipient:
@@ -166,8 +171,8 @@ def recipient(round_id: int, entry_code: str) -> Recipient:
 
     Raises `Refused` if the entry has no vote in the round.
     """
-    own = _recipients(round_id, row_of(round_id, RollEntry.id))
-    row = db.session.execute(own.where(RollEntry.code == entry_code)).first()
+    query = _recipients(round_id, row_of(round_id, RollEntry.id))
+    row = db.session.execute(query.where(RollEntry.code == entry_code)).first()
     return Recipient(*require_found(row, code_rules.NO_VOTER))
 
 
@@ -243,16 +248,18 @@ def runs(round_id: int) -> list[Run]:
 @built_once
 def _select_runs(round_id: int) -> Select[*tuple[Any, ...]]:
     """Build the query for a round's recent print runs and older batches with valid codes, newest first."""
-    live = (
+    active_count = (
         select(func.count())
         .where(VotingCode.run_id == CodeRun.id, VotingCode.cancelled_at.is_(None))
         .correlate(CodeRun)
         .scalar_subquery()
     )
-    query = select(CodeRun, Person.public_name, live).join(Person, Person.id == CodeRun.by_id)
+    query = select(CodeRun, Person.public_name, active_count).join(Person, Person.id == CodeRun.by_id)
     last = select(func.max(CodeRun.number)).where(CodeRun.round_id == round_id).correlate(None)
-    listed = or_(CodeRun.number > last.scalar_subquery() - NEWEST_RUNS, and_(CodeRun.letters > 1, live > 0))
-    return query.where(CodeRun.round_id == round_id, listed).order_by(CodeRun.number.desc())
+    is_listed = or_(
+        CodeRun.number > last.scalar_subquery() - NEWEST_RUNS, and_(CodeRun.letters > 1, active_count > 0)
+    )
+    return query.where(CodeRun.round_id == round_id, is_listed).order_by(CodeRun.number.desc())
 
 
 def run_or_404(round_id: int, number: int) -> CodeRun:
@@ -332,6 +339,6 @@ def voters(round_id: int, *, household: str = "", national_id: str = "", code: s
         query = query.where(RollEntry.code == code)
     else:
         round_ = db.session.get(Round, round_id)
-        ways = ways_of(round_.place_id if round_ else 0, household)
-        query = query.where(of_its_place(round_id), RollEntry.household.in_(ways))
+        spellings = ways_of(round_.place_id if round_ else 0, household)
+        query = query.where(of_its_place(round_id), RollEntry.household.in_(spellings))
     return [Voter(*row) for row in db.session.execute(query.order_by(RollEntry.id).limit(MOST_FOUND))]

@@ -161,9 +161,12 @@ def require_hours(
     """Raise `Refused` unless a booth shift lies within the voting period, is not over, and began at most ten
     minutes ago.
     """
-    within = opens_at <= starts < ends <= closes_at
+    in_voting_period = opens_at <= starts < ends <= closes_at
     require(
-        within and starts >= now - LATE_ENTRY and ends > now, WRONG_HOURS, opens=opens_at, closes=closes_at
+        in_voting_period and starts >= now - LATE_ENTRY and ends > now,
+        WRONG_HOURS,
+        opens=opens_at,
+        closes=closes_at,
     )
 
 

@@ -37,12 +37,12 @@ def current(kind: Kind, path: str, now: datetime) -> Proof | None:
     cookie is missing, invalid, expired or for another path or channel.
     """
     try:
-        said, id_, where, began = _signer().loads(request.cookies.get(COOKIE, ""))
+        ticket_kind, id_, ticket_path, issued_at = _signer().loads(request.cookies.get(COOKIE, ""))
     except (BadSignature, ValueError, TypeError):
         return None
-    age = now - datetime.fromtimestamp(began, UTC)
-    fits = (said, where) == (kind, path) and age < TICKET_LIFE
-    return Proof(kind, id_) if fits else None
+    age = now - datetime.fromtimestamp(issued_at, UTC)
+    is_valid = (ticket_kind, ticket_path) == (kind, path) and age < TICKET_LIFE
+    return Proof(kind, id_) if is_valid else None
 
 
 def end(answer: Response, path: str) -> None:

@@ -61,9 +61,9 @@ def _require_voting(round_id: int, entry_id: int) -> None:
     """
     round_ = queries.by_id(round_id)
     require_in_time(round_, now())
-    mine = queries.mine(round_id, entry_id)
-    require(mine.voter, code_rules.JOINED)
-    require(mine.channel != "paper", rules.PAPER_IS_IN)
+    voter_status = queries.mine(round_id, entry_id)
+    require(voter_status.voter, code_rules.JOINED)
+    require(voter_status.channel != "paper", rules.PAPER_IS_IN)
 
 
 def _wrong(limits: Mapping[str, int]) -> Refused:
@@ -71,8 +71,8 @@ def _wrong(limits: Mapping[str, int]) -> Refused:
 
     Once a limit is reached nothing is recorded and the error asks the user to wait.
     """
-    keys = {people.vault().index("code_attempt", key): most for key, most in limits.items()}
-    minutes = max(_minutes(key, most, now()) for key, most in keys.items())
+    keys = {people.vault().index("code_attempt", key): limit for key, limit in limits.items()}
+    minutes = max(_minutes(key, limit, now()) for key, limit in keys.items())
     if minutes:
         return Refused(code_rules.WAIT, minutes=minutes)
     with begin_attempt() as at:
@@ -80,8 +80,8 @@ def _wrong(limits: Mapping[str, int]) -> Refused:
     return Refused(code_rules.UNKNOWN)
 
 
-def _minutes(key: bytes, most: int, at: datetime) -> int:
-    """Return the minutes to wait before another voting code may be tried under the rate limit of `most` attempts; 0
+def _minutes(key: bytes, limit: int, at: datetime) -> int:
+    """Return the minutes to wait before another voting code may be tried under the rate limit of `limit` attempts; 0
     if none.
     """
-    return compute_wait_minutes(people.attempts([key], at - WINDOW), at, most)
+    return compute_wait_minutes(people.attempts([key], at - WINDOW), at, limit)

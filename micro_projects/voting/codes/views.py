@@ -66,17 +66,17 @@ def to_ballot(letter: VotingCode) -> Response:
     receipt and redirect to the ballot.
     """
     take_back(url_for("voting.code_cast"), now())
-    answer = unkept(redirect(url_for("voting.code_ballot"), 303))
-    code_ticket.begin(answer, Proof("letter_code", letter.id), PATH, now())
-    return answer
+    response = unkept(redirect(url_for("voting.code_ballot"), 303))
+    code_ticket.begin(response, Proof("letter_code", letter.id), PATH, now())
+    return response
 
 
 def _start(form: LetterCode, status: int = 200) -> Response:
     """Render the page for entering a letter's voting code, clearing the previous voter's ticket and receipt."""
     take_back(url_for("voting.code_cast"), now())
-    answer = unkept(Response(render_template("voting/code_start.html", form=form), status))
-    code_ticket.end(answer, PATH)
-    return answer
+    response = unkept(Response(render_template("voting/code_start.html", form=form), status))
+    code_ticket.end(response, PATH)
+    return response
 
 
 class Shown(NamedTuple):
@@ -97,17 +97,19 @@ def _shown() -> Shown:
     record_version(proof.id)
     letter = db.session.get_one(VotingCode, proof.id)
     round_ = queries.by_id(letter.round_id)
-    whose = _whose(round_, code_queries.public_name_of(letter.entry_id))
-    return Shown(proof, round_, _way(queries.mine(round_.id, letter.entry_id), whose, f"letter {letter.id}"))
+    voter_text = _whose(round_, code_queries.public_name_of(letter.entry_id))
+    return Shown(
+        proof, round_, _way(queries.mine(round_.id, letter.entry_id), voter_text, f"letter {letter.id}")
+    )
 
 
-def _way(mine: Mine, voter: str = "", voter_key: str = "") -> Way:
+def _way(voter_status: Mine, voter: str = "", voter_key: str = "") -> Way:
     """Return the navigation URLs for voting with a letter's code."""
     return Way(
         choose=url_for("voting.code_step"),
         cast=url_for("voting.code_cast"),
         leave=url_for("voting.code_start"),
-        mine=mine,
+        mine=voter_status,
         voter=voter,
         voter_key=voter_key,
     )
@@ -117,14 +119,14 @@ def _whose(round_: Round, name: str) -> str:
     """Return the sentence naming the letter's voter; more explicit if someone is signed in."""
     if round_.unit == "household":
         return str(_("这是%(name)s一家的选票。一户一票，家里谁来投都行；请只投自己家的信。", name=name))
-    me = get_actor_or_none()
-    if me is None:
+    actor = get_actor_or_none()
+    if actor is None:
         return str(_("投票人：%(name)s（投票信上的居民）", name=name))
     return str(
         _(
             "这是%(name)s的选票，用投票信上的码投；和您登录的账号（%(me)s）无关。请只投自己的信。",
             name=name,
-            me=me.name,
+            me=actor.name,
         )
     )
 
@@ -135,16 +137,16 @@ def code_ballot() -> Any:
     """Show an empty ballot to a voting letter's holder, or redirect to code entry if no code has been verified."""
     if code_ticket.current("letter_code", PATH, now()) is None:
         return redirect(url_for("voting.code_start"), 303)
-    at = _shown()
-    return private(ballot_pages.choosing(at.round, BallotForm(formdata=None), at.way))
+    context = _shown()
+    return private(ballot_pages.choosing(context.round, BallotForm(formdata=None), context.way))
 
 
 @bp.post(f"{PATH}/ballot")
 @allow("ballot.cast_by_code")
 def code_step() -> Any:
     """Filter, compare or review the submitted choices. Writes nothing."""
-    at = _shown()
-    return private(ballot_pages.step(at.round, BallotForm(), at.way))
+    context = _shown()
+    return private(ballot_pages.step(context.round, BallotForm(), context.way))
 
 
 @bp.post(f"{PATH}/cast")
@@ -172,20 +174,20 @@ def cast(at: Shown, start: str) -> Response:
         return private(ballot_pages.choosing(at.round, form, at.way))
     try:
         ballot, word = form.ballot(at.round.form), form.own_word()
-        with begin_write(shared=True) as when:
+        with begin_write(shared=True) as cast_at:
             receipt = code_actions.cast_by_code(
-                code_actions.VISITOR, at.proof, at.round, ballot, word, when, sheet=form.page.data.sheet
+                code_actions.VISITOR, at.proof, at.round, ballot, word, cast_at, sheet=form.page.data.sheet
             )
     except Refused as refused:
         return private(ballot_pages.not_cast(at.round, form, at.way, refused))
-    answer = private(ballot_pages.cast(at.round, at.way, receipt, word, when))
-    code_ticket.end(answer, start)
-    return answer
+    response = private(ballot_pages.cast(at.round, at.way, receipt, word, cast_at))
+    code_ticket.end(response, start)
+    return response
 
 
 def was_cast(way: Way) -> Response:
     """Show the receipt of the ballot just cast by code, or redirect to the start page if it has expired."""
-    ballot = kept.kept(way.cast, now())
-    if ballot is None:
+    receipt = kept.kept(way.cast, now())
+    if receipt is None:
         return unkept(redirect(way.leave, 303))
-    return private(ballot_pages.was_cast(queries.round_or_404(ballot.round), way, ballot))
+    return private(ballot_pages.was_cast(queries.round_or_404(receipt.round), way, receipt))

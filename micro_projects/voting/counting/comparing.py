@@ -81,13 +81,13 @@ def variants(base: Rule, thresholds: Sequence[Number]) -> list[Rule]:
     """Return the counting rules to compare: `base`, then every other rule; ``greedy_threshold`` appears once for
     each of `thresholds`.
     """
-    found = [base]
+    rules = [base]
     for name in RULES:
-        least: Sequence[Number | None] = thresholds if name == "greedy_threshold" else (None,)
-        for score in least:
-            known = any(one.name == name and score in (None, one.min_score) for one in found)
-            found += [] if known else [replace(base, name=name, min_score=score)]
-    return found
+        min_scores: Sequence[Number | None] = thresholds if name == "greedy_threshold" else (None,)
+        for score in min_scores:
+            is_listed = any(rule.name == name and score in (None, rule.min_score) for rule in rules)
+            rules += [] if is_listed else [replace(base, name=name, min_score=score)]
+    return rules
 
 
 def compare(
@@ -100,110 +100,118 @@ def compare(
     """
     ties = replace(ties, reported=False)
     costs = {project.id: project.cost for project in data.projects if not project.withdrawn}
-    asked = _asked(data, costs)
-    found: list[Outcome] = []
-    first: dict[frozenset[str], int] = {}
-    for at, rule in enumerate(rules):
+    support = _asked(data, costs)
+    outcomes: list[Outcome] = []
+    first_with_winners: dict[frozenset[str], int] = {}
+    for index, rule in enumerate(rules):
         counted = count(data, rule, ties)
         winners = frozenset(counted.winners)
-        served, realised = _brought(asked, winners, costs)
+        served, realised = _brought(support, winners, costs)
         spread = _spread(parts or {}, winners, costs)
-        found.append(Outcome(rule, counted, served, realised, spread, first.setdefault(winners, at)))
-    return found
+        outcomes.append(
+            Outcome(rule, counted, served, realised, spread, first_with_winners.setdefault(winners, index))
+        )
+    return outcomes
 
 
 def _asked(data: RoundData, costs: Mapping[str, Number]) -> list[tuple[frozenset[str], Number, int]]:
     """Return (supported projects, their total cost, number of voters) for each distinct ballot."""
-    found = []
+    support = []
     for ballot, times in data.ballots:
-        named = _wanted(data, ballot) & costs.keys()
-        found.append((frozenset(named), sum(costs[project] for project in named), times))
-    return found
+        supported = _wanted(data, ballot) & costs.keys()
+        support.append((frozenset(supported), sum(costs[project] for project in supported), times))
+    return support
 
 
 def _wanted(data: RoundData, ballot: Ballot) -> set[str]:
     """Return the projects a ballot supports: all it names or, on a points ballot, those given more than 0."""
     if data.form != "points":
         return set(ballot.projects)
-    return {p for p, points in zip(ballot.projects, ballot.points, strict=True) if points > 0}
+    return {project for project, points in zip(ballot.projects, ballot.points, strict=True) if points > 0}
 
 
 def _brought(
-    asked: Sequence[tuple[frozenset[str], Number, int]], winners: frozenset[str], costs: Mapping[str, Number]
+    support: Sequence[tuple[frozenset[str], Number, int]],
+    winners: frozenset[str],
+    costs: Mapping[str, Number],
 ) -> tuple[int, int | None]:
     """Return the number of voters with a funded choice, and the mean funded share of the cost of a voter's choices
     in basis points (None if no choice costs anything).
 
-    `asked` holds (supported projects, their total cost, number of voters) per distinct ballot.
+    `support` holds (supported projects, their total cost, number of voters) per distinct ballot.
     """
     served = voters = 0
     realised: dict[Number, Number] = {}
-    for named, whole, times in asked:
-        got = named & winners
-        served += times if got else 0
-        if whole:
+    for supported, total_cost, times in support:
+        funded = supported & winners
+        served += times if funded else 0
+        if total_cost:
             voters += times
-            realised[whole] = realised.get(whole, 0) + times * sum(costs[project] for project in got)
+            realised[total_cost] = realised.get(total_cost, 0) + times * sum(
+                costs[project] for project in funded
+            )
     if not voters:
         return served, None
-    above, below = _sum([_plain(got, whole) for whole, got in realised.items() if got])
-    return served, 10_000 * above // (below * voters)
+    numerator, denominator = _sum(
+        [_plain(funded_cost, total_cost) for total_cost, funded_cost in realised.items() if funded_cost]
+    )
+    return served, 10_000 * numerator // (denominator * voters)
 
 
-def _plain(got: Number, whole: Number) -> tuple[int, int]:
+def _plain(funded_cost: Number, total_cost: Number) -> tuple[int, int]:
     """Return got/whole as (numerator, denominator)."""
-    share = Fraction(got) / whole
+    share = Fraction(funded_cost) / total_cost
     return share.numerator, share.denominator
 
 
 def _sum(shares: list[tuple[int, int]]) -> tuple[int, int]:
     """Sum (numerator, denominator) fractions exactly, pairwise and without reducing, which is the slow part."""
     while len(shares) > 1:
-        pairs = [shares[at : at + 2] for at in range(0, len(shares), 2)]
+        pairs = [shares[index : index + 2] for index in range(0, len(shares), 2)]
         shares = [_two(*pair) if len(pair) == 2 else pair[0] for pair in pairs]
     return shares[0] if shares else (0, 1)
 
 
-def _two(one: tuple[int, int], other: tuple[int, int]) -> tuple[int, int]:
+def _two(first: tuple[int, int], second: tuple[int, int]) -> tuple[int, int]:
     """Add two (numerator, denominator) fractions without reducing the result."""
-    if one[1] == other[1]:
-        return one[0] + other[0], one[1]
-    return one[0] * other[1] + other[0] * one[1], one[1] * other[1]
+    if first[1] == second[1]:
+        return first[0] + second[0], first[1]
+    return first[0] * second[1] + second[0] * first[1], first[1] * second[1]
 
 
 def _spread(
-    parts: Mapping[str, str], winners: frozenset[str], costs: Mapping[str, Number]
+    categories: Mapping[str, str], winners: frozenset[str], costs: Mapping[str, Number]
 ) -> dict[str, Spread]:
-    """Return the number and total cost of funded projects per category; `parts` maps project to category."""
-    found = {}
-    for part in sorted(set(parts.values())):
-        here = [project for project in winners if parts.get(project) == part]
-        found[part] = Spread(len(here), sum(costs[project] for project in here))
-    return found
+    """Return the number and total cost of funded projects per category; `categories` maps project to category."""
+    totals = {}
+    for category in sorted(set(categories.values())):
+        funded = [project for project in winners if categories.get(project) == category]
+        totals[category] = Spread(len(funded), sum(costs[project] for project in funded))
+    return totals
 
 
 def always(outcomes: Sequence[Outcome]) -> frozenset[str]:
     """Return the projects funded under every rule."""
-    return frozenset.intersection(*(one.winners for one in outcomes))
+    return frozenset.intersection(*(outcome.winners for outcome in outcomes))
 
 
 def sometimes(outcomes: Sequence[Outcome]) -> list[str]:
     """Return the projects funded under some rules but not all, in the first outcome's order."""
-    some = frozenset.union(*(one.winners for one in outcomes)) - always(outcomes)
-    return [project for project in outcomes[0].counted.order if project in some]
+    contested = frozenset.union(*(outcome.winners for outcome in outcomes)) - always(outcomes)
+    return [project for project in outcomes[0].counted.order if project in contested]
 
 
 def difference(base: Outcome, other: Outcome) -> Difference:
     """Return the projects `other` gains and loses against `base`, with the reason for the highest-scoring loss."""
     scores = other.counted.scores
-    more = tuple(project for project in other.counted.order if project in other.winners - base.winners)
-    fewer = tuple(project for project in base.counted.order if project in base.winners - other.winners)
-    if not fewer:
-        return Difference(more, fewer)
-    foremost = max(fewer, key=lambda project: (scores[project], -fewer.index(project)))
-    turn = next(turn for turn in other.counted.allocation.turns if turn.project == foremost)
+    gained = tuple(project for project in other.counted.order if project in other.winners - base.winners)
+    lost = tuple(project for project in base.counted.order if project in base.winners - other.winners)
+    if not lost:
+        return Difference(gained, lost)
+    top_loss = max(lost, key=lambda project: (scores[project], -lost.index(project)))
+    turn = next(turn for turn in other.counted.allocation.turns if turn.project == top_loss)
     trace, data = other.counted.allocation.trace, other.counted.data
-    supporters = (times for ballot, times in data.ballots if foremost in _wanted(data, ballot))
-    behind = None if trace is None else trace.start * sum(supporters)
-    needed = other.counted.allocation.threshold
-    return Difference(more, fewer, foremost, turn.outcome, turn, needed, behind)
+    supporters = (times for ballot, times in data.ballots if top_loss in _wanted(data, ballot))
+    supporter_budget = None if trace is None else trace.start * sum(supporters)
+    threshold = other.counted.allocation.threshold
+    return Difference(gained, lost, top_loss, turn.outcome, turn, threshold, supporter_budget)

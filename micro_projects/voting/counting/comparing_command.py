@@ -41,8 +41,10 @@ def outcomes_of(
     for note in notes:
         odd(note)
     data = file.data(budget_of(budget))
-    asked: list[Number] = [budget_of(text) or 0 for text in least] or [-(-data.cast // SHARE)]
-    return compare(data, variants(rule, asked), ties), {p.id: p.name for p in data.projects}
+    thresholds: list[Number] = [budget_of(text) or 0 for text in least] or [-(-data.cast // SHARE)]
+    return compare(data, variants(rule, thresholds), ties), {
+        project.id: project.name for project in data.projects
+    }
 
 
 @click.command("simulate")
@@ -60,28 +62,30 @@ def simulate_command(
         outcomes, names = outcomes_of(
             file_bytes(path), least, budget, lambda note: click.echo(note.say(translate), err=True)
         )
-    except Refused as no:
-        why = f"{translate(no.refusal.why) % no.facts} {translate(no.refusal.next) % no.facts}"
-        click.echo(f"{path}: {why}", err=True)
-        ctx.exit(UNREADABLE if no.refusal.status == 422 else REFUSED)
-    if as_text:
-        click.echo(json.dumps([plain(one) for one in outcomes], ensure_ascii=False, indent=1))
-        return
-    voice = Voice(translate, _money, names)
-    click.echo(headline(outcomes, voice))
-    click.echo("\t".join(HEADS))
-    for at, one in enumerate(outcomes):
-        figures = (
-            len(one.counted.winners),
-            grouped(one.spent),
-            grouped(one.left),
-            one.served,
-            _percent(one.realised),
+    except Refused as error:
+        message = (
+            f"{translate(error.refusal.why) % error.facts} {translate(error.refusal.next) % error.facts}"
         )
-        click.echo("\t".join([str(at + 1), *map(str, figures)]))
-    for at, one in enumerate(outcomes):
-        name = rule_name(one.rule, one.counted.data.form, voice)
-        click.echo(f"{at + 1} {name}\t{beside(outcomes, at, voice)}".rstrip())
+        click.echo(f"{path}: {message}", err=True)
+        ctx.exit(UNREADABLE if error.refusal.status == 422 else REFUSED)
+    if as_text:
+        click.echo(json.dumps([plain(outcome) for outcome in outcomes], ensure_ascii=False, indent=1))
+        return
+    formatter = Voice(translate, _money, names)
+    click.echo(headline(outcomes, formatter))
+    click.echo("\t".join(HEADS))
+    for index, outcome in enumerate(outcomes):
+        figures = (
+            len(outcome.counted.winners),
+            grouped(outcome.spent),
+            grouped(outcome.left),
+            outcome.served,
+            _percent(outcome.realised),
+        )
+        click.echo("\t".join([str(index + 1), *map(str, figures)]))
+    for index, outcome in enumerate(outcomes):
+        name = rule_name(outcome.rule, outcome.counted.data.form, formatter)
+        click.echo(f"{index + 1} {name}\t{beside(outcomes, index, formatter)}".rstrip())
 
 
 def _money(value: Number) -> str:
@@ -96,10 +100,10 @@ def _percent(basis_points: int | None) -> str:
 
 def plain(one: Outcome) -> dict[str, Any]:
     """Convert one rule's outcome to a JSON-serialisable dict."""
-    least = one.rule.min_score
+    min_score = one.rule.min_score
     return {
         "rule": one.rule.name,
-        "min_score": None if least is None else str(Fraction(least)),
+        "min_score": None if min_score is None else str(Fraction(min_score)),
         "winners": list(one.counted.winners),
         "spent": json_number(one.spent),
         "left": json_number(one.left),

@@ -21,16 +21,16 @@ def exact(text: str) -> Number:
 def decimal(value: Number, places: int = 12) -> str:
     """Format `value` as a decimal without trailing zeros, truncated to `places` decimals."""
     sign, value = ("-", -value) if value < 0 else ("", value)
-    whole, part = divmod(int(value * 10**places), 10**places)
-    tail = f"{part:0{places}d}".rstrip("0")
-    return f"{sign}{whole}.{tail}" if tail else f"{sign}{whole}"
+    integer_part, fraction_part = divmod(int(value * 10**places), 10**places)
+    decimals = f"{fraction_part:0{places}d}".rstrip("0")
+    return f"{sign}{integer_part}.{decimals}" if decimals else f"{sign}{integer_part}"
 
 
 def grouped(value: Number) -> str:
     """Format `value` with thousands separators and no trailing zeros, such as ``12,000.5``."""
-    whole, _, tail = decimal(value).partition(".")
-    sign = "-" if whole.startswith("-") else ""
-    return f"{sign}{int(whole.lstrip('-')):,}" + (f".{tail}" if tail else "")
+    integer_part, _, decimals = decimal(value).partition(".")
+    sign = "-" if integer_part.startswith("-") else ""
+    return f"{sign}{int(integer_part.lstrip('-')):,}" + (f".{decimals}" if decimals else "")
 
 
 def json_number(value: Number) -> int | float:

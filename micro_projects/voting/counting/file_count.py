@@ -87,10 +87,10 @@ def count_file(
     """
     file = read_file(source)
     notes = list(file.notes)
-    chosen = _rule(file, rule, notes)
-    counted = count(file.data(budget_of(budget)), chosen, _ties(file, ties, chosen))
-    notes += differences(file, counted.votes, counted.scores)
-    return FileCount(file, counted, None, tuple(notes))
+    counting_rule = _rule(file, rule, notes)
+    result = count(file.data(budget_of(budget)), counting_rule, _ties(file, ties, counting_rule))
+    notes += differences(file, result.votes, result.scores)
+    return FileCount(file, result, None, tuple(notes))
 
 
 def named(file: RoundFile) -> tuple[Rule, Ties, list[Note]]:
@@ -100,48 +100,50 @@ def named(file: RoundFile) -> tuple[Rule, Ties, list[Note]]:
     return rule, _ties(file, None, rule), notes
 
 
-def _ties(file: RoundFile, asked: str | None, rule: Rule) -> Ties:
+def _ties(file: RoundFile, requested: str | None, rule: Rule) -> Ties:
     """Return the tie-breaking rule: the one asked for, else the file's, else the counting rule's default."""
-    require(asked is None or asked in FILE_TIES, UNKNOWN_TIES, ties=asked)
-    if asked is None and file.told is not None:
+    require(requested is None or requested in FILE_TIES, UNKNOWN_TIES, ties=requested)
+    if requested is None and file.told is not None:
         return file.told.ties
-    if asked == "lot":
+    if requested == "lot":
         require(file.told is not None and file.told.ties.rule == "lot", NO_LOT)
         assert file.told is not None
         return file.told.ties
-    order = asked or ("file" if rule.name.startswith("greedy") else "cost")
-    return Ties(next(known for known in FILE_TIES if known == order))
+    order = requested or ("file" if rule.name.startswith("greedy") else "cost")
+    return Ties(next(tie_rule for tie_rule in FILE_TIES if tie_rule == order))
 
 
-def _rule(file: RoundFile, asked: str | None, notes: list[Note]) -> Rule:
+def _rule(file: RoundFile, requested: str | None, notes: list[Note]) -> Rule:
     """Return the rule asked for, else the file's, else ``greedy`` with a warning added to `notes`.
 
     Parameters come from the file.
     """
-    written = file.meta.get("rule", "")
-    name = META_RULES.get(asked, asked) if asked else META_RULES.get(written, written)
-    told = file.told.rule if file.told is not None else None
-    if told is not None:
-        name = name if asked else told.name
-    elif asked is None and name not in RULES:
-        notes.append(note("unknown_rule", rule=written) if written else note("no_rule"))
+    file_rule = file.meta.get("rule", "")
+    name = META_RULES.get(requested, requested) if requested else META_RULES.get(file_rule, file_rule)
+    declared = file.told.rule if file.told is not None else None
+    if declared is not None:
+        name = name if requested else declared.name
+    elif requested is None and name not in RULES:
+        notes.append(note("unknown_rule", rule=file_rule) if file_rule else note("no_rule"))
         name = "greedy"
     assert name is not None
-    least = None if name == "greedy" else told.min_score if told else _least(file.meta.get(LEAST, ""))
-    if least is None and name == "greedy_threshold":
+    min_score = (
+        None if name == "greedy" else declared.min_score if declared else _least(file.meta.get(LEAST, ""))
+    )
+    if min_score is None and name == "greedy_threshold":
         notes.append(note("no_threshold"))
-        least = 0
-    return replace(told, name=name, min_score=least) if told else Rule(name, least)
+        min_score = 0
+    return replace(declared, name=name, min_score=min_score) if declared else Rule(name, min_score)
 
 
-def _least(written: str) -> Number | None:
+def _least(text: str) -> Number | None:
     """Parse a minimum score; return None if it is empty and raise `Refused` if it is not a number."""
-    if not written:
+    if not text:
         return None
     try:
-        return exact(written)
+        return exact(text)
     except ValueError:
-        raise Refused(NOT_A_LEAST, value=written[:40]) from None
+        raise Refused(NOT_A_LEAST, value=text[:40]) from None
 
 
 def budget_of(asked: str | int | None) -> Number | None:
@@ -168,12 +170,16 @@ def as_json(counted: FileCount) -> dict[str, Any]:
         "winners": list(result.winners),
         "spent": json_number(result.spent),
         "ties": [plain(tie) for tie in result.ties],
-        "explanations": {project: plain(why) for project, why in counted.explanations.items()},
-        "notes": [{"code": odd.code, "text": odd.say(), **odd.facts} for odd in counted.notes],
+        "explanations": {
+            project: plain(explanation) for project, explanation in counted.explanations.items()
+        },
+        "notes": [
+            {"code": warning.code, "text": warning.say(), **warning.facts} for warning in counted.notes
+        ],
     }
 
 
 def plain(value: Tie | Explanation) -> dict[str, Any]:
     """Convert a tie or an explanation to a JSON-serialisable dict, recursively."""
-    found: dict[str, Any] = as_plain(value, json_number)
-    return found
+    data: dict[str, Any] = as_plain(value, json_number)
+    return data

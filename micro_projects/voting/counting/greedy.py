@@ -19,31 +19,37 @@ def allocate(standing: ScoredRound, *, no_skip: bool, threshold: bool) -> Alloca
 
     `no_skip`: stop at the first project that does not fit. `threshold`: apply the rule's `min_score`.
     """
-    least = standing.rule.min_score if threshold else None
+    min_score = standing.rule.min_score if threshold else None
     ranked = standing.ranked()
-    contest = [p for p in ranked if least is None or standing.scores[p.id] >= least]
-    missed = ranked[len(contest) :]  # Ranked by score, so these are the tail.
+    candidates = [
+        project for project in ranked if min_score is None or standing.scores[project.id] >= min_score
+    ]
+    below_threshold = ranked[len(candidates) :]  # Ranked by score, so these are the tail.
     terms = Terms(no_skip, standing.rule.groups())
     budget = standing.data.budget
-    purse = BudgetState(budget, standing.rule.overshoot * budget)
-    turns, purses = spend(purse, terms, contest)
-    left = purses[-1].remaining
-    out = [AllocationStep(p.id, "below_threshold", left) for p in missed]
-    out += [AllocationStep(p.id, "withdrawn", left) for p in standing.data.projects if p.withdrawn]
-    funded = {turn.project for turn in turns if turn.funded}
+    budget_state = BudgetState(budget, standing.rule.overshoot * budget)
+    steps, budget_states = spend(budget_state, terms, candidates)
+    remaining = budget_states[-1].remaining
+    ineligible = [AllocationStep(project.id, "below_threshold", remaining) for project in below_threshold]
+    ineligible += [
+        AllocationStep(project.id, "withdrawn", remaining)
+        for project in standing.data.projects
+        if project.withdrawn
+    ]
+    funded = {step.project for step in steps if step.funded}
     ties = []
-    at = 0
-    for _, equal in groupby(contest, key=lambda p: standing.scores[p.id]):
-        group = list(equal)
-        ties += ties_that_mattered(standing, purses[at], terms, group)
-        at += len(group)
+    position = 0
+    for _, same_score in groupby(candidates, key=lambda project: standing.scores[project.id]):
+        group = list(same_score)
+        ties += ties_that_mattered(standing, budget_states[position], terms, group)
+        position += len(group)
     return Allocation(
-        winners=tuple(turn.project for turn in turns if turn.funded),
-        spent=sum(p.cost for p in contest if p.id in funded),
-        turns=(*turns, *out),
+        winners=tuple(step.project for step in steps if step.funded),
+        spent=sum(project.cost for project in candidates if project.id in funded),
+        turns=(*steps, *ineligible),
         ties=tuple(ties),
-        threshold=least,
+        threshold=min_score,
         terms=terms,
-        contest=tuple(contest),
-        purses=tuple(purses),
+        contest=tuple(candidates),
+        purses=tuple(budget_states),
     )

@@ -101,10 +101,10 @@ class BudgetState:
         if not turn.funded:
             return self
         groups = terms.groups.get(turn.project, ())
-        taken = {**self.taken, **dict.fromkeys(groups, turn.project)} if groups else self.taken
+        taken_groups = {**self.taken, **dict.fromkeys(groups, turn.project)} if groups else self.taken
         if turn.outcome == "funded_over":
-            return replace(self, remaining=0, allowance=0, taken=taken)
-        return replace(self, remaining=self.remaining - cost, taken=taken)
+            return replace(self, remaining=0, allowance=0, taken=taken_groups)
+        return replace(self, remaining=self.remaining - cost, taken=taken_groups)
 
 
 def spend(
@@ -114,11 +114,11 @@ def spend(
 
     There is one more state than there are steps.
     """
-    turns: list[AllocationStep] = []
-    purses = [purse]
+    steps: list[AllocationStep] = []
+    states = [purse]
     for project in projects:
-        turn = purse.look(terms, project.id, project.cost)
-        purse = purse.after(terms, turn, project.cost)
-        turns.append(turn)
-        purses.append(purse)
-    return turns, purses
+        step = purse.look(terms, project.id, project.cost)
+        purse = purse.after(terms, step, project.cost)
+        steps.append(step)
+        states.append(purse)
+    return steps, states

@@ -58,9 +58,9 @@ class RoundData:
         ids = {project.id for project in self.projects}
         if len(ids) != len(self.projects):
             raise ValueError("two projects have the same id")
-        fewest = min(map(itemgetter(1), self.ballots), default=1)
-        named = chain.from_iterable(ballot.projects for ballot, _ in self.ballots)
-        if self.form == "approval" and fewest > 0 and ids.issuperset(named):
+        min_count = min(map(itemgetter(1), self.ballots), default=1)
+        chosen_ids = chain.from_iterable(ballot.projects for ballot, _ in self.ballots)
+        if self.form == "approval" and min_count > 0 and ids.issuperset(chosen_ids):
             return  # Fast path: the checks below have passed in bulk.
         for ballot, times in self.ballots:
             if times < 1 or not ids.issuperset(ballot.projects):
@@ -81,8 +81,8 @@ class RoundData:
         denominator.
         """
         amounts = [self.budget, *(project.cost for project in self.projects)]
-        common = lcm(*(amount.denominator for amount in amounts))
-        return 1 if common == 1 else Fraction(1, common)
+        denominator = lcm(*(amount.denominator for amount in amounts))
+        return 1 if denominator == 1 else Fraction(1, denominator)
 
 
 def distinct(ballots: Iterable[Ballot]) -> tuple[tuple[Ballot, int], ...]:

@@ -45,9 +45,9 @@ class RoundFile:
     def data(self, budget: Number | None = None) -> RoundData:
         """Return the file's data for counting, optionally with another `budget`."""
         projects = tuple(published.project for published in self.published)
-        of = self.budget if budget is None else budget
-        return RoundData(projects, self.ballots, of, self.form, self.borda_top)
+        effective_budget = self.budget if budget is None else budget
+        return RoundData(projects, self.ballots, effective_budget, self.form, self.borda_top)
 
     def official_winners(self) -> frozenset[str]:
         """Return the ids of the projects whose published `selected` flag is exactly 1."""
-        return frozenset(p.project.id for p in self.published if p.selected == "1")
+        return frozenset(row.project.id for row in self.published if row.selected == "1")

@@ -27,9 +27,9 @@ _FORMS: Mapping[str, Form] = {"approval": "approval", "ranked": "ranked", "point
 _NEXT = N_("请改正文件的这一处后重新计票；格式说明见文档 docs/reference/round-files.md。")
 
 
-def _bad(code: str, why: str) -> Refusal:
+def _bad(code: str, message: str) -> Refusal:
     """Define a 422 refusal for an error in a JSON round file."""
-    return Refusal(f"json_{code}", why, _NEXT, 422)
+    return Refusal(f"json_{code}", message, _NEXT, 422)
 
 
 NOT_JSON = _bad("not_json", N_("第 %(line)s 行不是 JSON：%(detail)s。"))
@@ -68,9 +68,9 @@ def write_json(
     """
     data, rule = counted.data, counted.rule
     step = Fraction(1 if rule.step is None else rule.step) / unit
-    least = counted.allocation.threshold if rule.name.startswith("greedy") else rule.min_score
-    told = Told(
-        Rule(rule.name, least, rule.exclusive, rule.overshoot, step, Fraction(rule.whole) / unit),
+    min_score = counted.allocation.threshold if rule.name.startswith("greedy") else rule.min_score
+    terms = Told(
+        Rule(rule.name, min_score, rule.exclusive, rule.overshoot, step, Fraction(rule.whole) / unit),
         counted.standing.ties,
         data.borda_top,
     )
@@ -79,12 +79,12 @@ def write_json(
         "about": dict(about),
         "form": data.form,
         "budget": decimal(Fraction(data.budget) / unit),
-        "terms": plain(told),
+        "terms": plain(terms),
         **(more or {}),
     }
     lines = [f'"{key}": {_json(value)}' for key, value in head.items()]
     lines += [_rows("projects", [_project(counted, project, unit) for project in data.projects])]
-    lines += [_rows("ballots", [_ballot(record) for record in sorted(records, key=lambda one: one.id)])]
+    lines += [_rows("ballots", [_ballot(record) for record in sorted(records, key=lambda record: record.id)])]
     return "{\n" + ",\n".join(lines) + "\n}\n"
 
 
@@ -99,29 +99,29 @@ def _rows(key: str, rows: Sequence[Mapping[str, Any]]) -> str:
     return f'"{key}": [\n{items}\n]' if rows else f'"{key}": []'
 
 
-def _project(counted: Count, project: Project, unit: int) -> dict[str, Any]:
+def _project(result: Count, project: Project, unit: int) -> dict[str, Any]:
     """Return a project's entry in the round file: cost, votes, score and whether it was funded."""
-    found: dict[str, Any] = {
+    entry: dict[str, Any] = {
         "id": project.id,
         "cost": decimal(Fraction(project.cost) / unit),
         "name": project.name,
-        "votes": counted.votes[project.id],
-        "score": str(Fraction(counted.scores[project.id])),
-        "funded": project.id in counted.winners,
+        "votes": result.votes[project.id],
+        "score": str(Fraction(result.scores[project.id])),
+        "funded": project.id in result.winners,
     }
     if project.withdrawn:
-        found["withdrawn"] = True
-    return found
+        entry["withdrawn"] = True
+    return entry
 
 
 def _ballot(record: Record) -> dict[str, Any]:
     """Return a ballot record's entry in the round file: id, choices, and any points and receipt."""
-    found: dict[str, Any] = {"id": record.id, "choices": list(record.ballot.projects)}
+    entry: dict[str, Any] = {"id": record.id, "choices": list(record.ballot.projects)}
     if record.ballot.points:
-        found["points"] = [str(Fraction(points)) for points in record.ballot.points]
+        entry["points"] = [str(Fraction(points)) for points in record.ballot.points]
     if record.receipt:
-        found["receipt"] = record.receipt
-    return found
+        entry["receipt"] = record.receipt
+    return entry
 
 
 def is_json(source: bytes) -> bool:
@@ -132,22 +132,22 @@ def is_json(source: bytes) -> bool:
 def read_json(source: bytes) -> RoundFile:
     """Parse a JSON round file. Raises `Refused`, naming the line, if anything the count needs is invalid."""
     reader = _Reader(*_loaded(source))
-    whole = reader.keys(reader.value, "…")
-    reader.need(whole.get("format") == FORMAT, "format", KNOWN_FORMAT)
-    reader.need(str(whole.get("form")) in _FORMS, "form", KNOWN_FORM)
-    form = _FORMS[whole["form"]]
-    about = reader.keys(whole.get("about", {}), "about")
-    meta = {key: reader.text(value, f"about.{key}") for key, value in about.items()}
-    terms = told_of(whole.get("terms"), reader.line('"terms"'))
-    published = tuple(reader.projects(whole.get("projects")))
+    document = reader.keys(reader.value, "…")
+    reader.need(document.get("format") == FORMAT, "format", KNOWN_FORMAT)
+    reader.need(str(document.get("form")) in _FORMS, "form", KNOWN_FORM)
+    form = _FORMS[document["form"]]
+    metadata = reader.keys(document.get("about", {}), "about")
+    meta = {key: reader.text(value, f"about.{key}") for key, value in metadata.items()}
+    terms = told_of(document.get("terms"), reader.line('"terms"'))
+    published = tuple(reader.projects(document.get("projects")))
     ids = {row.project.id for row in published}
-    ballots = tuple(reader.ballots(whole.get("ballots"), ids, form))
+    ballots = tuple(reader.ballots(document.get("ballots"), ids, form))
     longest = max((len(ballot.projects) for ballot in ballots), default=0)
     top = terms.borda_top if form == "ranked" else None
     fits = top is None or longest <= top
     require(fits, BAD_TERMS, line=reader.line('"terms"'), what="borda_top")
     meta |= {"rule": terms.rule.name, "vote_type": form}
-    budget = reader.amount(whole.get("budget"), "budget")
+    budget = reader.amount(document.get("budget"), "budget")
     digest = sha256(source).hexdigest()
     return RoundFile(meta, published, distinct(ballots), budget, form, (), digest, terms, top)
 
@@ -182,8 +182,8 @@ class _Reader:
 
     def line(self, mark: str) -> int:
         """Return the number of the first line that contains `mark`, or 1 if none does."""
-        at = self._text.find(mark)
-        return self._text.count("\n", 0, max(at, 0)) + 1
+        index = self._text.find(mark)
+        return self._text.count("\n", 0, max(index, 0)) + 1
 
     def need(self, condition: object, where: str, refusal: Refusal, mark: str = "") -> None:
         """Raise `refusal` for the JSON path `where` unless `condition` holds.
@@ -198,8 +198,8 @@ class _Reader:
     def keys(self, value: Any, where: str) -> dict[str, Any]:
         """Return `value` if it is a JSON object; otherwise raise `Refused`."""
         self.need(isinstance(value, dict), where, OBJECT)
-        found: dict[str, Any] = value
-        return found
+        mapping: dict[str, Any] = value
+        return mapping
 
     def text(self, value: Any, where: str, mark: str = "") -> str:
         """Return `value` if it is a string; otherwise raise `Refused`."""
@@ -209,8 +209,8 @@ class _Reader:
     def items(self, value: Any, where: str, mark: str = "") -> list[Any]:
         """Return `value` if it is a list; otherwise raise `Refused`."""
         self.need(isinstance(value, list), where, LIST, mark)
-        found: list[Any] = value
-        return found
+        items: list[Any] = value
+        return items
 
     def amount(self, value: Any, where: str, mark: str = "") -> Number:
         """Parse `value` as an exact non-negative number, or raise `Refused`."""
@@ -223,9 +223,9 @@ class _Reader:
         self.need(isinstance(value, str) or type(value) is int, where, FIGURE, mark)
         text = str(value)
         if len(text) <= 60 and re.fullmatch(r"-?[0-9]+/[0-9]+", text):
-            top, _, bottom = text.partition("/")
-            self.need(int(bottom), where, FIGURE, mark)
-            return Fraction(int(top), int(bottom))
+            numerator, _, denominator = text.partition("/")
+            self.need(int(denominator), where, FIGURE, mark)
+            return Fraction(int(numerator), int(denominator))
         try:
             return exact(text)
         except ValueError:
@@ -234,49 +234,50 @@ class _Reader:
 
     def projects(self, value: Any) -> list[Published]:
         """Validate the ``projects`` list and return the projects in file order."""
-        found: dict[str, Published] = {}
-        for at, item in enumerate(self.items(value, "projects")):
-            where = f"projects[{at}]"
-            row = self.keys(item, where)
-            key = self.text(row.get("id"), f"{where}.id")
+        projects: dict[str, Published] = {}
+        for index, item in enumerate(self.items(value, "projects")):
+            json_path = f"projects[{index}]"
+            row = self.keys(item, json_path)
+            key = self.text(row.get("id"), f"{json_path}.id")
             mark = f'"id":{_json(key)}'
-            self.need(key and key not in found, f"{where}.id", NEW, mark)
-            cost = self.amount(row.get("cost"), f"{where}.cost", mark)
-            name = self.text(row.get("name", ""), f"{where}.name", mark)
+            self.need(key and key not in projects, f"{json_path}.id", NEW, mark)
+            cost = self.amount(row.get("cost"), f"{json_path}.cost", mark)
+            name = self.text(row.get("name", ""), f"{json_path}.name", mark)
             project = Project(key, cost, name, row.get("withdrawn") is True)
             official = [
-                None if row.get(figure) is None else self.figure(row[figure], f"{where}.{figure}", mark)
+                None if row.get(figure) is None else self.figure(row[figure], f"{json_path}.{figure}", mark)
                 for figure in ("votes", "score")
             ]
             funded = row.get("funded")
             selected = {"True": "1", "False": "0"}.get(str(funded), "")
-            found[key] = Published(project, official[0], official[1], selected, self.line(mark))
-        return list(found.values())
+            projects[key] = Published(project, official[0], official[1], selected, self.line(mark))
+        return list(projects.values())
 
     def ballots(self, value: Any, projects: set[str], form: Form) -> list[Ballot]:
         """Validate the ``ballots`` list and return each record's ballot, without its id."""
-        found = []
-        seen: set[str] = set()
-        for at, item in enumerate(self.items(value, "ballots")):
-            where = f"ballots[{at}]"
-            row = self.keys(item, where)
-            id_ = self.text(row.get("id"), f"{where}.id")
+        ballots = []
+        seen_ids: set[str] = set()
+        for index, item in enumerate(self.items(value, "ballots")):
+            json_path = f"ballots[{index}]"
+            row = self.keys(item, json_path)
+            id_ = self.text(row.get("id"), f"{json_path}.id")
             mark = f'"id":{_json(id_)},"choices"'
-            self.need(id_ and id_ not in seen, f"{where}.id", NEW, mark)
-            seen.add(id_)
-            named = self.items(row.get("choices"), f"{where}.choices", mark)
-            known = all(isinstance(project, str) and project in projects for project in named)
-            self.need(known, f"{where}.choices", PROJECT, mark)
-            found.append(self._ballot(form, named, row.get("points", []), where, mark))
-        return found
+            self.need(id_ and id_ not in seen_ids, f"{json_path}.id", NEW, mark)
+            seen_ids.add(id_)
+            choices = self.items(row.get("choices"), f"{json_path}.choices", mark)
+            all_known = all(isinstance(project, str) and project in projects for project in choices)
+            self.need(all_known, f"{json_path}.choices", PROJECT, mark)
+            ballots.append(self._ballot(form, choices, row.get("points", []), json_path, mark))
+        return ballots
 
-    def _ballot(self, form: Form, named: list[str], points: Any, where: str, mark: str) -> Ballot:
+    def _ballot(self, form: Form, choices: list[str], points: Any, json_path: str, mark: str) -> Ballot:
         """Build a ballot in canonical order from a record's choices and, for a points ballot, its validated points."""
         if form != "points":
-            return Ballot(tuple(sorted(named)) if form == "approval" else tuple(named))
-        given = [
-            self.figure(one, f"{where}.points", mark) for one in self.items(points, f"{where}.points", mark)
+            return Ballot(tuple(sorted(choices)) if form == "approval" else tuple(choices))
+        amounts = [
+            self.figure(amount, f"{json_path}.points", mark)
+            for amount in self.items(points, f"{json_path}.points", mark)
         ]
-        self.need(len(given) == len(named), f"{where}.points", POINTS, mark)
-        pairs = sorted(zip(named, given, strict=True))
-        return Ballot(tuple(project for project, _ in pairs), tuple(one for _, one in pairs))
+        self.need(len(amounts) == len(choices), f"{json_path}.points", POINTS, mark)
+        pairs = sorted(zip(choices, amounts, strict=True))
+        return Ballot(tuple(project for project, _ in pairs), tuple(amount for _, amount in pairs))

@@ -116,11 +116,11 @@ def count(data: RoundData, rule: Rule, ties: Ties) -> Count:
     """
     require(rule.name in RULES, UNKNOWN_RULE, rule=rule.name, known=", ".join(RULES))
     require(rule.name != "greedy_threshold" or rule.min_score is not None, NO_THRESHOLD)
-    places = {project.id: place for place, project in enumerate(data.projects)}
+    indexes = {project.id: index for index, project in enumerate(data.projects)}
     for group, members in rule.exclusive.items():
         for project in sorted(members):
-            require(project in places, UNKNOWN_IN_GROUP, group=group, project=project)
-    named = votes(data)
-    scored = dict(named) if data.form == "approval" else scores(data)
-    standing = ScoredRound(data, rule, ties, named, scored, places)
-    return Count(standing, RULES[rule.name](standing))
+            require(project in indexes, UNKNOWN_IN_GROUP, group=group, project=project)
+    vote_counts = votes(data)
+    project_scores = dict(vote_counts) if data.form == "approval" else scores(data)
+    scored_round = ScoredRound(data, rule, ties, vote_counts, project_scores, indexes)
+    return Count(scored_round, RULES[rule.name](scored_round))

@@ -24,28 +24,32 @@ MOST_MOMENTS = 20_000
 
 def proven_same(reach: Reach, rule: Rule, winners: frozenset[str], no_skip: bool) -> bool:
     """Return True if the greedy rule provably funds exactly `winners`, whatever the missing or surplus ballots say."""
-    at = {p.id: reach.status(p) for p in reach.data.projects if not p.withdrawn}
-    contest = [p for p in reach.data.projects if at.get(p.id, "out") != "out"]
-    if any(at[winner] != "in" for winner in winners):
+    statuses = {project.id: reach.status(project) for project in reach.data.projects if not project.withdrawn}
+    candidates = [project for project in reach.data.projects if statuses.get(project.id, "out") != "out"]
+    if any(statuses[winner] != "in" for winner in winners):
         return False
     terms = Terms(no_skip, rule.groups())
     if not no_skip and not rule.overshoot:
-        funded = [p for p in contest if p.id in winners]
-        return not any(_may_be_funded(reach, terms, funded, p) for p in contest if p.id not in winners)
-    return _Moments(reach, rule, terms, contest, at, winners).all_same()
+        funded = [project for project in candidates if project.id in winners]
+        return not any(
+            _may_be_funded(reach, terms, funded, project)
+            for project in candidates
+            if project.id not in winners
+        )
+    return _Moments(reach, rule, terms, candidates, statuses, winners).all_same()
 
 
-def _may_be_funded(reach: Reach, terms: Terms, funded: list[Project], project: Project) -> bool:
+def _may_be_funded(bounds: Reach, terms: Terms, funded: list[Project], project: Project) -> bool:
     """Return whether a project might still be funded: the winners certainly ranked ahead of it leave enough budget,
     and none is in its exclusive group.
     """
-    left: Number = reach.data.budget
+    remaining: Number = bounds.data.budget
     for winner in funded:
-        if reach.ahead(winner, project):
-            left -= winner.cost
+        if bounds.ahead(winner, project):
+            remaining -= winner.cost
             if set(terms.groups.get(winner.id, ())) & set(terms.groups.get(project.id, ())):
                 return False
-    return project.cost <= left
+    return project.cost <= remaining
 
 
 def unsettled(reach: Reach, rule: Rule, winners: frozenset[str]) -> list[Project]:
@@ -55,11 +59,13 @@ def unsettled(reach: Reach, rule: Rule, winners: frozenset[str]) -> list[Project
     Under no-skip or with an overshoot allowance, that is every unfunded project that may reach the minimum score.
     """
     terms = Terms(False, rule.groups())
-    funded = [p for p in reach.data.projects if p.id in winners]
-    others = [p for p in reach.choosable if p.id not in winners and reach.status(p) != "out"]
+    funded = [project for project in reach.data.projects if project.id in winners]
+    others = [
+        project for project in reach.choosable if project.id not in winners and reach.status(project) != "out"
+    ]
     if rule.name == "greedy_no_skip" or rule.overshoot:
         return others
-    return [p for p in others if _may_be_funded(reach, terms, funded, p)]
+    return [project for project in others if _may_be_funded(reach, terms, funded, project)]
 
 
 class _Moments:
@@ -84,43 +90,55 @@ class _Moments:
         budget = reach.data.budget
         self.start = BudgetState(budget, rule.overshoot * budget)
         self.before = [
-            sum(1 << m for m, other in enumerate(contest) if m != n and reach.ahead(other, project))
-            for n, project in enumerate(contest)
+            sum(
+                1 << other_index
+                for other_index, other in enumerate(contest)
+                if other_index != index and reach.ahead(other, project)
+            )
+            for index, project in enumerate(contest)
         ]
 
     def all_same(self) -> bool:
         """Return True if every project ranking that missing or surplus ballots could produce gives the same
         winners; False if one differs or the search grows too large.
         """
-        wanted = sum(1 << n for n, project in enumerate(self.contest) if project.id in self.winners)
+        winner_mask = sum(
+            1 << index for index, project in enumerate(self.contest) if project.id in self.winners
+        )
         seen = {self._key(0, self.start)}
-        ahead = [(0, self.start)]
-        while ahead:
-            done, purse = ahead.pop()
-            if purse.stopped_by:
-                if wanted & ~done:
+        stack = [(0, self.start)]
+        while stack:
+            done_mask, budget_state = stack.pop()
+            if budget_state.stopped_by:
+                if winner_mask & ~done_mask:
                     return False
                 continue
-            for n, project in enumerate(self.contest):
-                bit = 1 << n
-                if done & bit or self.before[n] & ~done:
+            for index, project in enumerate(self.contest):
+                bit = 1 << index
+                if done_mask & bit or self.before[index] & ~done_mask:
                     continue
-                turn = purse.look(self.terms, project.id, project.cost)
-                if turn.funded != (project.id in self.winners):
+                step = budget_state.look(self.terms, project.id, project.cost)
+                if step.funded != (project.id in self.winners):
                     return False
-                nexts = [purse.after(self.terms, turn, project.cost)]
+                next_states = [budget_state.after(self.terms, step, project.cost)]
                 if self.at[project.id] == "either":
-                    nexts.append(purse)
-                for following in nexts:
-                    key = self._key(done | bit, following)
+                    next_states.append(budget_state)
+                for next_state in next_states:
+                    key = self._key(done_mask | bit, next_state)
                     if key not in seen:
                         seen.add(key)
-                        ahead.append((done | bit, following))
+                        stack.append((done_mask | bit, next_state))
             if len(seen) > MOST_MOMENTS:
                 return False
         return True
 
     @staticmethod
-    def _key(done: int, purse: BudgetState) -> tuple[object, ...]:
+    def _key(done_mask: int, budget_state: BudgetState) -> tuple[object, ...]:
         """Return a hashable key for the search state: projects processed and the state of the budget."""
-        return done, purse.remaining, purse.allowance, purse.stopped_by, frozenset(purse.taken.items())
+        return (
+            done_mask,
+            budget_state.remaining,
+            budget_state.allowance,
+            budget_state.stopped_by,
+            frozenset(budget_state.taken.items()),
+        )

@@ -13,25 +13,25 @@ def votes(data: RoundData) -> dict[str, int]:
 
     A ballot that names a project twice counts twice, as in the 22 published files that have such ballots.
     """
-    found = dict.fromkeys((project.id for project in data.projects), 0)
-    once = (ballot.projects for ballot, times in data.ballots if times == 1)
-    found.update(Counter(chain.from_iterable(once)))
+    totals = dict.fromkeys((project.id for project in data.projects), 0)
+    single_ballots = (ballot.projects for ballot, times in data.ballots if times == 1)
+    totals.update(Counter(chain.from_iterable(single_ballots)))
     for ballot, times in data.ballots:
         if times > 1:
             for project in ballot.projects:
-                found[project] += times
-    return found
+                totals[project] += times
+    return totals
 
 
 def scores(data: RoundData) -> dict[str, Number]:
     """Return each project's ranking score: approvals, Borda points or points, depending on the ballot form."""
     if data.form == "approval":
         return dict(votes(data))
-    found: dict[str, Number] = dict.fromkeys((project.id for project in data.projects), 0)
+    totals: dict[str, Number] = dict.fromkeys((project.id for project in data.projects), 0)
     for ballot, times in data.ballots:
         for project, points in zip(ballot.projects, points_given(data, ballot), strict=True):
-            found[project] += points * times
-    return found
+            totals[project] += points * times
+    return totals
 
 
 def points_given(data: RoundData, ballot: Ballot) -> tuple[Number, ...]:

@@ -46,11 +46,11 @@ class Rule:
 
     def groups(self) -> dict[str, tuple[str, ...]]:
         """Map each project id to the sorted names of its exclusive groups."""
-        found: dict[str, list[str]] = {}
+        groups_by_project: dict[str, list[str]] = {}
         for group in sorted(self.exclusive):
             for project in self.exclusive[group]:
-                found.setdefault(project, []).append(group)
-        return {project: tuple(groups) for project, groups in found.items()}
+                groups_by_project.setdefault(project, []).append(group)
+        return {project: tuple(groups) for project, groups in groups_by_project.items()}
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,13 +75,13 @@ class ScoredRound:
         In an approval round a point is a vote, so its vote count grows too.
         """
         votes = self.votes[project.id] + (more if self.data.form == "approval" else 0)
-        at = project.cost if cost is None else cost
-        tie = self.ties.key(project, at, votes, self.places[project.id], supposed=True)
+        assumed_cost = project.cost if cost is None else cost
+        tie = self.ties.key(project, assumed_cost, votes, self.places[project.id], supposed=True)
         return (-(self.scores[project.id] + more), *tie)
 
     def ranked(self) -> list[Project]:
         """Return the projects that are not withdrawn, in rank order."""
-        return sorted((p for p in self.data.projects if not p.withdrawn), key=self.key)
+        return sorted((project for project in self.data.projects if not project.withdrawn), key=self.key)
 
 
 @dataclass(frozen=True, slots=True)

@@ -41,15 +41,17 @@ def tally_command(
     """Count a round from a Pabulib or JSON file (计票)."""
     translate: Callable[[str], str] = ctx.meta.get(TRANSLATE, str)
     try:
-        counted = count_file(file_bytes(path), rule, ties, budget)
-    except Refused as no:
-        why = f"{translate(no.refusal.why) % no.facts} {translate(no.refusal.next) % no.facts}"
-        click.echo(f"{path}: {why}", err=True)
-        ctx.exit(UNREADABLE if no.refusal.status == 422 else REFUSED)
+        file_count = count_file(file_bytes(path), rule, ties, budget)
+    except Refused as error:
+        message = (
+            f"{translate(error.refusal.why) % error.facts} {translate(error.refusal.next) % error.facts}"
+        )
+        click.echo(f"{path}: {message}", err=True)
+        ctx.exit(UNREADABLE if error.refusal.status == 422 else REFUSED)
     if as_text:
-        click.echo(json.dumps(as_json(counted), ensure_ascii=False, indent=1))
+        click.echo(json.dumps(as_json(file_count), ensure_ascii=False, indent=1))
     else:
-        click.echo(table(counted, translate))
+        click.echo(table(file_count, translate))
 
 
 def file_bytes(path: Path) -> bytes:
@@ -63,23 +65,33 @@ def file_bytes(path: Path) -> bytes:
 def table(counted: FileCount, translate: Callable[[str], str] = str) -> str:
     """Format a count as readable text: the rule, the ranked projects, ties, explanations and warnings."""
     result = counted.count
-    voice = Voice(translate, grouped, {p.id: p.name for p in result.data.projects})
-    lines = [how(result, voice, counted.file.digest), "\t".join(translate(head) for head in HEADS)]
-    for why in counted.explanations.values():
-        rank = "–" if why.rank is None else str(why.rank)
-        mark = "✓" if why.funded else "·"
+    formatter = Voice(translate, grouped, {project.id: project.name for project in result.data.projects})
+    lines = [how(result, formatter, counted.file.digest), "\t".join(translate(heading) for heading in HEADS)]
+    for explanation in counted.explanations.values():
+        rank = "–" if explanation.rank is None else str(explanation.rank)
+        mark = "✓" if explanation.funded else "·"
         lines.append(
-            "\t".join([rank, mark, decimal(why.score), grouped(why.cost), f"{why.project} {why.name}"])
+            "\t".join(
+                [
+                    rank,
+                    mark,
+                    decimal(explanation.score),
+                    grouped(explanation.cost),
+                    f"{explanation.project} {explanation.name}",
+                ]
+            )
         )
-    left = grouped(max(0, result.data.budget - result.spent))
+    remaining = grouped(max(0, result.data.budget - result.spent))
     winners = str(len(result.winners))
-    lines.append(voice.say(SPENT, winners=winners, spent=grouped(result.spent), left=left))
+    lines.append(formatter.say(SPENT, winners=winners, spent=grouped(result.spent), left=remaining))
     form = None if result.allocation.trace else result.data.form
     if result.ties:
         lines += ["", translate(TIES)]
-        lines += [tie_sentence(tie, form, voice) for tie in result.ties]
+        lines += [tie_sentence(tie, form, formatter) for tie in result.ties]
     lines += ["", translate(REASONS)]
-    lines += [voice.text(said) for said in told(counted.explanations.values(), voice).values()]
+    lines += [
+        formatter.text(sentences) for sentences in told(counted.explanations.values(), formatter).values()
+    ]
     if counted.notes:
-        lines += ["", translate(NOTES), *(odd.say(translate) for odd in counted.notes)]
+        lines += ["", translate(NOTES), *(note.say(translate) for note in counted.notes)]
     return "\n".join(lines)

@@ -32,62 +32,70 @@ def ties_that_mattered(
     if len(group) < 2:
         return []
     rule = standing.ties.rule
-    used = _funded(purse, terms, group)
-    others = _others(purse, terms, group, used)
+    funded = _funded(purse, terms, group)
+    alternatives = _others(purse, terms, group, funded)
     if rule != "lot":
-        return [_tie(standing, rule, group, used, other) for other in islice(others, 1)]
-    found = _lots(standing, purse, terms, group)
-    costs = Counter(p.cost for p in used)
+        return [_tie(standing, rule, group, funded, alternative) for alternative in islice(alternatives, 1)]
+    ties = _lots(standing, purse, terms, group)
+    costs = Counter(project.cost for project in funded)
     first = None
-    for other in others:
-        first = first or other
-        if Counter(p.cost for p in other[1]) != costs:  # More than a swap of projects with equal cost.
-            return [*found, _tie(standing, "cost", group, used, other)]
-    return [_tie(standing, "cost", group, used, first)] if first and not found else found
+    for alternative in alternatives:
+        first = first or alternative
+        if (
+            Counter(project.cost for project in alternative[1]) != costs
+        ):  # More than a swap of projects with equal cost.
+            return [*ties, _tie(standing, "cost", group, funded, alternative)]
+    return [_tie(standing, "cost", group, funded, first)] if first and not ties else ties
 
 
-def _lots(standing: ScoredRound, purse: BudgetState, terms: Terms, group: list[Project]) -> list[Tie]:
+def _lots(scored: ScoredRound, budget_state: BudgetState, terms: Terms, group: list[Project]) -> list[Tie]:
     """Return the ties among projects of equal cost in `group` that matter; the public random draw decides these."""
-    found = []
-    for _, equal in groupby(group, key=lambda p: p.cost):
-        same = list(equal)
-        used = _funded(purse, terms, same)
-        others = _others(purse, terms, same, used)
-        found += [_tie(standing, "lot", same, used, other) for other in islice(others, 1)]
-        purse = spend(purse, terms, same)[1][-1]
-    return found
+    ties = []
+    for _, cost_group in groupby(group, key=lambda project: project.cost):
+        same_cost = list(cost_group)
+        funded = _funded(budget_state, terms, same_cost)
+        alternatives = _others(budget_state, terms, same_cost, funded)
+        ties += [
+            _tie(scored, "lot", same_cost, funded, alternative) for alternative in islice(alternatives, 1)
+        ]
+        budget_state = spend(budget_state, terms, same_cost)[1][-1]
+    return ties
 
 
-def _others(purse: BudgetState, terms: Terms, group: list[Project], used: list[Project]) -> Iterator[Try]:
+def _others(
+    budget_state: BudgetState, terms: Terms, group: list[Project], funded: list[Project]
+) -> Iterator[Try]:
     """Yield (order, funded projects) for each move of a tied project to the front or back of `group` that funds a
-    different set than `used`.
+    different set than `funded`.
     """
-    fit = purse.remaining >= sum(project.cost for project in used)
-    if fit and len(used) == len(group):
+    all_fit = budget_state.remaining >= sum(project.cost for project in funded)
+    if all_fit and len(funded) == len(group):
         return  # The budget covers them all, in any order.
-    for at, project in enumerate(group):
-        rest = group[:at] + group[at + 1 :]
+    for index, project in enumerate(group):
+        rest = group[:index] + group[index + 1 :]
         for order in ([project, *rest], [*rest, project]):
-            got = _funded(purse, terms, order)
-            if set(got) != set(used):
-                yield order, got
+            other_funded = _funded(budget_state, terms, order)
+            if set(other_funded) != set(funded):
+                yield order, other_funded
 
 
-def _funded(purse: BudgetState, terms: Terms, order: list[Project]) -> list[Project]:
+def _funded(budget_state: BudgetState, terms: Terms, order: list[Project]) -> list[Project]:
     """Return the projects that a greedy pass funds when it takes them in this order."""
-    turns, _ = spend(purse, terms, order)
-    return [project for project, turn in zip(order, turns, strict=True) if turn.funded]
+    steps, _ = spend(budget_state, terms, order)
+    return [project for project, step in zip(order, steps, strict=True) if step.funded]
 
 
-def _tie(standing: ScoredRound, rule: TieRule, group: list[Project], used: list[Project], other: Try) -> Tie:
+def _tie(
+    scored: ScoredRound, rule: TieRule, group: list[Project], funded: list[Project], alternative: Try
+) -> Tie:
     """Describe a tie that mattered: the order used and an alternative, with the projects each funds."""
-    lot = standing.ties.lot
+    draw_ranks = scored.ties.lot
     return Tie(
-        score=standing.scores[group[0].id],
+        score=scored.scores[group[0].id],
         decided_by=rule,
-        order=tuple(p.id for p in group),
-        funded=tuple(p.id for p in used),
-        other_order=tuple(p.id for p in other[0]),
-        other_funded=tuple(p.id for p in other[1]),
-        undrawn=rule == "lot" and any(p.id not in lot for p in group),
+        order=tuple(project.id for project in group),
+        funded=tuple(project.id for project in funded),
+        other_order=tuple(project.id for project in alternative[0]),
+        other_funded=tuple(project.id for project in alternative[1]),
+        undrawn=rule == "lot" and any(project.id not in draw_ranks for project in group),
     )

@@ -46,25 +46,25 @@ class Told:
 def plain(told: Told) -> dict[str, Any]:
     """Convert the counting parameters to a JSON-serialisable dict, omitting defaults."""
     rule = told.rule
-    found: dict[str, Any] = {"rule": rule.name, "ties": told.ties.rule}
+    data: dict[str, Any] = {"rule": rule.name, "ties": told.ties.rule}
     if told.ties.lot:
-        found["lot"] = sorted(told.ties.lot, key=lambda project: told.ties.lot[project])
+        data["lot"] = sorted(told.ties.lot, key=lambda project: told.ties.lot[project])
     if rule.min_score is not None:
-        found["min_score"] = str(Fraction(rule.min_score))
+        data["min_score"] = str(Fraction(rule.min_score))
     if rule.exclusive:
-        found["exclusive"] = {name: sorted(rule.exclusive[name]) for name in sorted(rule.exclusive)}
+        data["exclusive"] = {name: sorted(rule.exclusive[name]) for name in sorted(rule.exclusive)}
     if rule.overshoot:
-        found["overshoot"] = str(rule.overshoot)
+        data["overshoot"] = str(rule.overshoot)
     if rule.name.startswith("mes_add1"):
-        found["step"] = str(Fraction(1 if rule.step is None else rule.step))
-        found["whole"] = str(Fraction(rule.whole))
+        data["step"] = str(Fraction(1 if rule.step is None else rule.step))
+        data["whole"] = str(Fraction(rule.whole))
     if told.borda_top is not None:
-        found["borda_top"] = told.borda_top
+        data["borda_top"] = told.borda_top
     if told.empty:
-        found["empty"] = told.empty
+        data["empty"] = told.empty
     if told.beyond:
-        found["beyond"] = {project: str(Fraction(told.beyond[project])) for project in sorted(told.beyond)}
-    return found
+        data["beyond"] = {project: str(Fraction(told.beyond[project])) for project in sorted(told.beyond)}
+    return data
 
 
 def comment(told: Told) -> str:
@@ -95,32 +95,36 @@ def told_of(value: Any, line: int) -> Told:
     require(isinstance(value, dict) and isinstance(value.get("rule"), str), BAD_TERMS, line=line, what="rule")
     for key in value:
         require(key in _KNOWN, BAD_TERMS, line=line, what=key[:40])
-    read = _Reader(value, line)
-    overshoot, step, whole = read.figure("overshoot", 0), read.figure("step", None), read.figure("whole", 1)
+    reader = _Reader(value, line)
+    overshoot, step, rounding_unit = (
+        reader.figure("overshoot", 0),
+        reader.figure("step", None),
+        reader.figure("whole", 1),
+    )
     require(overshoot is not None and overshoot >= 0, BAD_TERMS, line=line, what="overshoot")
     require(step is None or step > 0, BAD_TERMS, line=line, what="step")
-    require(whole is not None and whole > 0, BAD_TERMS, line=line, what="whole")
+    require(rounding_unit is not None and rounding_unit > 0, BAD_TERMS, line=line, what="whole")
     assert overshoot is not None
-    assert whole is not None
+    assert rounding_unit is not None
     rule = Rule(
         value["rule"],
-        read.figure("min_score", None),
-        {name: frozenset(members) for name, members in read.lists("exclusive").items()},
+        reader.figure("min_score", None),
+        {name: frozenset(members) for name, members in reader.lists("exclusive").items()},
         Fraction(overshoot),
         step,
-        whole,
+        rounding_unit,
     )
-    lot = read.strings("lot", value.get("lot", []))
-    require(len(set(lot)) == len(lot), BAD_TERMS, line=line, what="lot")
+    draw_order = reader.strings("lot", value.get("lot", []))
+    require(len(set(draw_order)) == len(draw_order), BAD_TERMS, line=line, what="lot")
     ties = _TIES.get(str(value.get("ties", "file")))
     require(ties is not None, BAD_TERMS, line=line, what="ties")
     assert ties is not None
     return Told(
         rule,
-        Ties(ties, {project: rank for rank, project in enumerate(lot)}),
-        read.count("borda_top"),
-        read.count("empty") or 0,
-        read.figures("beyond"),
+        Ties(ties, {project: rank for rank, project in enumerate(draw_order)}),
+        reader.count("borda_top"),
+        reader.count("empty") or 0,
+        reader.figures("beyond"),
     )
 
 
@@ -154,15 +158,15 @@ class _Reader:
 
     def figures(self, key: str) -> dict[str, Number]:
         """Parse the object under `key` as project id → exact number."""
-        found = self.value.get(key, {})
-        self._need(isinstance(found, dict), key)
-        return {project: self._exact(text, key) for project, text in found.items()}
+        mapping = self.value.get(key, {})
+        self._need(isinstance(mapping, dict), key)
+        return {project: self._exact(text, key) for project, text in mapping.items()}
 
     def count(self, key: str) -> int | None:
         """Return the positive integer under `key`, or None if it is absent."""
-        found = self.value.get(key)
-        self._need(found is None or (type(found) is int and 0 < found <= 10**9), key)
-        return found
+        number = self.value.get(key)
+        self._need(number is None or (type(number) is int and 0 < number <= 10**9), key)
+        return number
 
     def strings(self, key: str, found: object) -> list[str]:
         """Return `found` if it is a list of strings; otherwise raise `Refused` naming `key`."""
@@ -172,6 +176,6 @@ class _Reader:
 
     def lists(self, key: str) -> dict[str, list[str]]:
         """Parse the object under `key` as name → list of project ids."""
-        found = self.value.get(key, {})
-        self._need(isinstance(found, dict), key)
-        return {name: self.strings(key, members) for name, members in found.items()}
+        mapping = self.value.get(key, {})
+        self._need(isinstance(mapping, dict), key)
+        return {name: self.strings(key, members) for name, members in mapping.items()}

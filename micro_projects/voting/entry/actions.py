@@ -34,8 +34,8 @@ def enter(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) ->
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
-    sitting = paper_entry_queries.open_pass(round_.id, by.id) or _begin(by, round_, "keyboard", now)
-    entry = _enter(by, round_, sitting, serial, marks, now)
+    entry_pass = paper_entry_queries.open_pass(round_.id, by.id) or _begin(by, round_, "keyboard", now)
+    entry = _enter(by, round_, entry_pass, serial, marks, now)
     journal.write_audit_entry(by, "paper.enter", round_.ref, now)
     return entry
 
@@ -45,57 +45,63 @@ def enter_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
     require(lines, paper_rules.NOTHING_ENTERED)
-    going_on = paper_entry_queries.open_pass(round_.id, by.id)
-    require(going_on is None, paper_rules.FINISH_FIRST)
-    there = paper_entry_queries.sheets(round_.id, by.id)
+    open_pass = paper_entry_queries.open_pass(round_.id, by.id)
+    require(open_pass is None, paper_rules.FINISH_FIRST)
+    serials = paper_entry_queries.sheets(round_.id, by.id)
     for serial, _marks in lines:
-        if against := there.against(serial):
-            raise Refused(against, serial=paper_numbers.serial(serial))
-        there.mine.add(serial)
-    sitting = write_file(by, round_, lines, now)
+        if refusal := serials.against(serial):
+            raise Refused(refusal, serial=paper_numbers.serial(serial))
+        serials.mine.add(serial)
+    entry_pass = write_file(by, round_, lines, now)
     journal.write_audit_entry(by, "paper.enter_file", round_.ref, now, ballots=len(lines))
-    return sitting
+    return entry_pass
 
 
 def write_file(by: Actor, round_: Round, lines: Sequence[tuple[str, Marks]], now: datetime) -> PaperPass:
     """Store an uploaded file of paper ballots as one finished data entry session and return it, without validation
     or an audit entry.
     """
-    sitting, at = _begin(by, round_, "file", now), bulk.encode_instant(now)
-    same = (round_.id, sitting.id, by.id, at)
-    rows = [(*same, serial, marks.content, marks.reason) for serial, marks in lines]
+    entry_pass, at = _begin(by, round_, "file", now), bulk.encode_instant(now)
+    common_values = (round_.id, entry_pass.id, by.id, at)
+    rows = [(*common_values, serial, marks.content, marks.reason) for serial, marks in lines]
     bulk.insert_rows(PaperEntry, "round_id pass_id by_id at serial content reason", rows)
-    sitting.finished_at = now
+    entry_pass.finished_at = now
     db.session.flush()
-    return sitting
+    return entry_pass
 
 
-def _begin(by: Actor, round_: Round, way: str, now: datetime) -> PaperPass:
-    """Create and return a worker's data entry pass for paper ballots; `way` is the input method."""
-    sitting = PaperPass(round_id=round_.id, by_id=by.id, way=way, began_at=now)
-    db.session.add(sitting)
+def _begin(by: Actor, round_: Round, input_method: str, now: datetime) -> PaperPass:
+    """Create and return a worker's data entry pass for paper ballots; `input_method` is the input method."""
+    entry_pass = PaperPass(round_id=round_.id, by_id=by.id, way=input_method, began_at=now)
+    db.session.add(entry_pass)
     db.session.flush()
-    return sitting
+    return entry_pass
 
 
 def _enter(
-    by: Actor, round_: Round, sitting: PaperPass, serial: str, marks: Marks, now: datetime
+    by: Actor, round_: Round, entry_pass: PaperPass, serial: str, marks: Marks, now: datetime
 ) -> PaperEntry:
     """Store and return one reading of a paper ballot.
 
     Raises `Refused` if its serial number is unknown or cancelled, or it was already entered by this worker or by
     two people.
     """
-    shown = paper_numbers.serial(serial)
-    sheet = require_found(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=shown)
-    require(not sheet.cancelled, paper_rules.CANCELLED, serial=shown)
-    before = paper_entry_queries.entries(round_.id, serial)
-    require(all(one.by_id != by.id for one in before), paper_rules.ENTERED_BY_YOU, serial=shown)
-    require(len(before) < 2, paper_rules.ENTERED_BY_TWO, serial=shown)
+    formatted_serial = paper_numbers.serial(serial)
+    sheet = require_found(
+        paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=formatted_serial
+    )
+    require(not sheet.cancelled, paper_rules.CANCELLED, serial=formatted_serial)
+    earlier_entries = paper_entry_queries.entries(round_.id, serial)
+    require(
+        all(earlier.by_id != by.id for earlier in earlier_entries),
+        paper_rules.ENTERED_BY_YOU,
+        serial=formatted_serial,
+    )
+    require(len(earlier_entries) < 2, paper_rules.ENTERED_BY_TWO, serial=formatted_serial)
     entry = PaperEntry(
         round_id=round_.id,
         serial=serial,
-        pass_id=sitting.id,
+        pass_id=entry_pass.id,
         by_id=by.id,
         content=marks.content,
         reason=marks.reason,
@@ -113,8 +119,8 @@ def undo(by: Actor, round_: Round, now: datetime, *, shown: str = "") -> str:
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
-    sitting = paper_entry_queries.open_pass(round_.id, by.id)
-    newest = paper_entry_queries.last_of(sitting.id, 1) if sitting else ()
+    entry_pass = paper_entry_queries.open_pass(round_.id, by.id)
+    newest = paper_entry_queries.last_of(entry_pass.id, 1) if entry_pass else ()
     require(newest, paper_rules.NOTHING_TO_UNDO)
     require(shown in ("", newest[0].serial), paper_rules.NOT_NEWEST)
     newest[0].undone_at = now
@@ -130,9 +136,9 @@ def finish_pass(by: Actor, round_: Round, now: datetime) -> int:
     """
     permit(by, "paper.enter", round_.place_id, round_.path)
     _require_entering(round_)
-    sitting = require_found(paper_entry_queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
-    ballots = paper_entry_queries.count_of(sitting.id)
-    sitting.finished_at = now
+    entry_pass = require_found(paper_entry_queries.open_pass(round_.id, by.id), paper_rules.NOTHING_ENTERED)
+    ballots = paper_entry_queries.count_of(entry_pass.id)
+    entry_pass.finished_at = now
     db.session.flush()
     journal.write_audit_entry(by, "paper.finish_pass", round_.ref, now, ballots=ballots)
     return ballots
@@ -145,11 +151,11 @@ def close_pass(by: Actor, round_: Round, person_id: int, now: datetime) -> None:
     """
     permit(by, "paper.close_pass", round_.place_id, round_.path)
     _require_entering(round_)
-    readers = {one.person_id for one in paper_entry_queries.progress(round_.id)}
-    require(person_id in readers, paper_rules.NO_OPEN_PASS)
-    sitting = require_found(paper_entry_queries.open_pass(round_.id, person_id), paper_rules.NO_OPEN_PASS)
-    ballots = paper_entry_queries.count_of(sitting.id)
-    sitting.finished_at = now
+    worker_ids = {progress.person_id for progress in paper_entry_queries.progress(round_.id)}
+    require(person_id in worker_ids, paper_rules.NO_OPEN_PASS)
+    entry_pass = require_found(paper_entry_queries.open_pass(round_.id, person_id), paper_rules.NO_OPEN_PASS)
+    ballots = paper_entry_queries.count_of(entry_pass.id)
+    entry_pass.finished_at = now
     db.session.flush()
     journal.write_audit_entry(by, "paper.close_pass", round_.ref, now, person=person_id, ballots=ballots)
 
@@ -161,10 +167,12 @@ def settle(by: Actor, round_: Round, serial: str, marks: Marks, now: datetime) -
     """
     permit(by, "paper.settle", round_.place_id, round_.path)
     _require_entering(round_)
-    shown = paper_numbers.serial(serial)
-    there = paper_entry_queries.differences(round_.id, serial)
-    require(there and there[0].settlement is None, paper_rules.NO_DIFFERENCE, serial=shown)
-    require(by.id not in (there[0].first.by_id, there[0].second.by_id), paper_rules.NOT_A_THIRD)
+    formatted_serial = paper_numbers.serial(serial)
+    differences = paper_entry_queries.differences(round_.id, serial)
+    require(
+        differences and differences[0].settlement is None, paper_rules.NO_DIFFERENCE, serial=formatted_serial
+    )
+    require(by.id not in (differences[0].first.by_id, differences[0].second.by_id), paper_rules.NOT_A_THIRD)
     db.session.add(
         PaperSettlement(
             round_id=round_.id,
@@ -187,16 +195,16 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
     """
     permit(by, "paper.finish", round_.place_id, round_.path)
     _require_entering(round_)
-    going_on = paper_entry_queries.open_passes(round_.id)
-    require(not going_on, paper_rules.PASSES_OPEN, count=going_on)
-    once = paper_entry_queries.read_once(round_.id)
-    require(not once, paper_rules.ENTERED_ONCE, count=once)
-    found_ = paper_queries.entered(round_.id)
-    require(not found_.differing, paper_rules.DIFFERENCES_OPEN, count=found_.differing)
-    ballots = found_.valid + found_.invalid
+    open_passes = paper_entry_queries.open_passes(round_.id)
+    require(not open_passes, paper_rules.PASSES_OPEN, count=open_passes)
+    entered_once = paper_entry_queries.read_once(round_.id)
+    require(not entered_once, paper_rules.ENTERED_ONCE, count=entered_once)
+    totals = paper_queries.entered(round_.id)
+    require(not totals.differing, paper_rules.DIFFERENCES_OPEN, count=totals.differing)
+    ballots = totals.valid + totals.invalid
     require(in_box == ballots, paper_rules.BOX_DIFFERS, in_box=in_box, entered=ballots)
-    until, sheets = paper_entry_queries.deadline(round_), paper_queries.account(round_.id)
-    require(now <= until or because, paper_rules.LATE_BECAUSE, until=until)
+    deadline, sheets = paper_entry_queries.deadline(round_), paper_queries.account(round_.id)
+    require(now <= deadline or because, paper_rules.LATE_BECAUSE, until=deadline)
     db.session.add(PaperFinish(round_id=round_.id, by_id=by.id, at=now, in_box=in_box, because=because))
     db.session.flush()
     journal.write_audit_entry(by, "paper.finish", round_.ref, now, in_box=in_box)
@@ -212,8 +220,8 @@ def finish(by: Actor, round_: Round, in_box: int, because: str, now: datetime) -
         returned=sheets.returned,
         missing=sheets.missing,
         in_box=in_box,
-        invalid=found_.invalid,
-        late=now > until,
+        invalid=totals.invalid,
+        late=now > deadline,
     )
 
 

@@ -26,14 +26,14 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a worker's paper-ballot tasks, in one query."""
     if not actor.roles & _ROLES:
         return []
-    found: list[DeskItem] = []
+    tasks: list[DeskItem] = []
     for round_, run, handed_in in db.session.execute(*_with_paper(actor)):
         facts = {"round": round_.code}
         if round_.state == "entering" and not handed_in:
-            until = paper_entry_queries.deadline(round_)
-            found.append(DeskItem(TAKE_BACK, "voting.paper_stacks", {"code": round_.code}, until, facts))
+            deadline = paper_entry_queries.deadline(round_)
+            tasks.append(DeskItem(TAKE_BACK, "voting.paper_stacks", {"code": round_.code}, deadline, facts))
         elif round_.state == "entering":
-            found.append(
+            tasks.append(
                 DeskItem(
                     N_("录入%(round)s的纸质选票：每张由两个人各录一遍"),
                     "voting.paper",
@@ -44,18 +44,18 @@ def items(actor: Actor, now: datetime) -> list[DeskItem]:
             )
         else:
             args = {"code": round_.code, "number": run}
-            found.append(DeskItem(N_("给%(round)s印好的选票点数"), "voting.paper_run", args, facts=facts))
-    return found
+            tasks.append(DeskItem(N_("给%(round)s印好的选票点数"), "voting.paper_run", args, facts=facts))
+    return tasks
 
 
 @built_once
 def _with_paper(actor: Actor) -> Executable:
     """Build the query for rounds in the actor's areas with print runs to count or paper ballots to enter."""
     handed_in = exists().where(RollMark.round_id == Round.id, RollMark.channel == "paper")
-    out = exists().where(
+    has_outstanding_sheets = exists().where(
         PaperStub.round_id == Round.id, PaperStub.issue_id.is_not(None), PaperStub.ended == ""
     )
-    awaited = out & ~exists().where(RoundDifference.round_id == Round.id)
+    awaits_return = has_outstanding_sheets & ~exists().where(RoundDifference.round_id == Round.id)
     finished = select(PaperFinish.round_id)
     return (
         select(Round, PaperRun.number, handed_in)
@@ -71,7 +71,7 @@ def _with_paper(actor: Actor) -> Executable:
         .where(in_or_below(SubjectRow.path, actor.paths(*_ROLES)))
         .where(
             (Round.state.in_(("frozen", "open")) & PaperRun.id.is_not(None))
-            | ((Round.state == "entering") & (handed_in | awaited) & Round.id.not_in(finished))
+            | ((Round.state == "entering") & (handed_in | awaits_return) & Round.id.not_in(finished))
         )
         .order_by(Round.id, PaperRun.number)
     )

@@ -96,16 +96,16 @@ def sheets(round_id: int, person_id: int, but: PaperPass | None = None) -> Sheet
     and entered twice. Entries of the pass `but` are left out. One query.
     """
     counted = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.run_id.is_(None))
-    read = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
+    entered = select(PaperEntry.serial).where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
     if but is not None:
-        read = read.where(PaperEntry.pass_id != but.id)
+        entered = entered.where(PaperEntry.pass_id != but.id)
     lists = (
         counted.subquery(),
         counted.where(PaperSerial.cancelled).subquery(),
-        read.where(PaperEntry.by_id == person_id).subquery(),
-        read.group_by(PaperEntry.serial).having(func.count() > 1).subquery(),
+        entered.where(PaperEntry.by_id == person_id).subquery(),
+        entered.group_by(PaperEntry.serial).having(func.count() > 1).subquery(),
     )
-    joined = (select(func.aggregate_strings(one.c.serial, " ")).scalar_subquery() for one in lists)
+    joined = (select(func.aggregate_strings(subquery.c.serial, " ")).scalar_subquery() for subquery in lists)
     return Sheets(*(set((text or "").split()) for text in db.session.execute(select(*joined)).one()))
 
 
@@ -156,14 +156,14 @@ def read_once(round_id: int) -> int:
 @built_once
 def _select_read_once(round_id: int) -> Select[int]:
     """Build the query counting the paper ballots that have been entered only once."""
-    once = (
+    entered_once = (
         select(PaperEntry.serial)
         .where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
         .group_by(PaperEntry.serial)
         .having(func.count() == 1)
         .subquery()
     )
-    return select(func.count()).select_from(once)
+    return select(func.count()).select_from(entered_once)
 
 
 class Difference(NamedTuple):
@@ -179,8 +179,8 @@ class Difference(NamedTuple):
 
 def differences(round_id: int, digits: str = "") -> list[Difference]:
     """Return the ballots entered differently, settled or not; with `digits`, only that serial. One query."""
-    asked = _difference(round_id, digits) if digits else _differences(round_id)
-    return [Difference(row[0].serial, *row) for row in db.session.execute(*asked)]
+    query = _difference(round_id, digits) if digits else _differences(round_id)
+    return [Difference(row[0].serial, *row) for row in db.session.execute(*query)]
 
 
 @built_once
@@ -202,17 +202,17 @@ def _differing(round_id: int, digits: str | None) -> Executable:
     """
     first, second = aliased(PaperEntry), aliased(PaperEntry)
     first_pass, second_pass = aliased(PaperPass), aliased(PaperPass)
-    one, other = aliased(Person), aliased(Person)
+    first_person, second_person = aliased(Person), aliased(Person)
     query = (
-        select(first, second, one.public_name, other.public_name, PaperSettlement)
+        select(first, second, first_person.public_name, second_person.public_name, PaperSettlement)
         .join(
             second,
             and_(second.round_id == first.round_id, second.serial == first.serial, second.id > first.id),
         )
         .join(first_pass, first_pass.id == first.pass_id)
         .join(second_pass, second_pass.id == second.pass_id)
-        .join(one, one.id == first.by_id)
-        .join(other, other.id == second.by_id)
+        .join(first_person, first_person.id == first.by_id)
+        .join(second_person, second_person.id == second.by_id)
         .outerjoin(
             PaperSettlement,
             and_(PaperSettlement.round_id == first.round_id, PaperSettlement.serial == first.serial),

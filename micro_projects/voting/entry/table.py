@@ -66,29 +66,29 @@ class InDoubt(str):
     __slots__ = ()
 
 
-def _serial(value: Value, written: ColumnFormat) -> str:
+def _serial(value: Value, column_format: ColumnFormat) -> str:
     """Parse a cell as a ballot serial number; raises `CellError` if it is malformed or in scientific notation."""
-    typed = _typed(value)
-    if kinds.EXPONENT.fullmatch(typed):
-        raise CellError(kinds.LOST, typed)
-    typed = re.sub(r"(?<=\d)\.0+$", "", typed)  # The spreadsheet treated it as a number.
-    if typed and not re.fullmatch(r"[\d\s\-‐–—－]+", typed):
-        raise CellError(WRONG_SERIAL.why, typed)
-    return typed
+    cell_text = _typed(value)
+    if kinds.EXPONENT.fullmatch(cell_text):
+        raise CellError(kinds.LOST, cell_text)
+    cell_text = re.sub(r"(?<=\d)\.0+$", "", cell_text)  # The spreadsheet treated it as a number.
+    if cell_text and not re.fullmatch(r"[\d\s\-‐–—－]+", cell_text):
+        raise CellError(WRONG_SERIAL.why, cell_text)
+    return cell_text
 
 
-def _marks(value: Value, written: ColumnFormat) -> str:
+def _marks(value: Value, column_format: ColumnFormat) -> str:
     """Parse a cell as a ballot's marks; raises `CellError` if the spreadsheet turned them into a number or date.
 
     Returns `InDoubt` for a value that may be an invalid-ballot code stripped of its leading zero.
     """
-    typed = _typed(value)
+    cell_text = _typed(value)
     if isinstance(value, int | float) and value >= 10:
-        raise CellError(JOINED, typed)
-    if kinds.is_like_date(typed):
-        raise CellError(kinds.BECAME_DATE, typed)
-    as_typed = isinstance(value, str) and (written.typed or value.lstrip().startswith("'"))
-    return InDoubt(typed) if f"0{typed}" in BY_KEY and typed and not as_typed else typed
+        raise CellError(JOINED, cell_text)
+    if kinds.is_like_date(cell_text):
+        raise CellError(kinds.BECAME_DATE, cell_text)
+    stored_as_text = isinstance(value, str) and (column_format.typed or value.lstrip().startswith("'"))
+    return InDoubt(cell_text) if f"0{cell_text}" in BY_KEY and cell_text and not stored_as_text else cell_text
 
 
 def _typed(value: Value) -> str:
@@ -97,10 +97,10 @@ def _typed(value: Value) -> str:
         raise CellError(kinds.BECAME_DATE, value)
     if isinstance(value, bool) or (isinstance(value, float) and not (value.is_integer() and value < 1e9)):
         raise CellError(NOT_TEXT, value)
-    typed = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value)).lstrip("'")
-    if typed.startswith(("=", "@")):
-        raise CellError(FORMULA, typed)
-    return typed[:LONGEST]
+    cell_text = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value)).lstrip("'")
+    if cell_text.startswith(("=", "@")):
+        raise CellError(FORMULA, cell_text)
+    return cell_text[:LONGEST]
 
 
 BALLOTS = Table(
@@ -131,6 +131,6 @@ def table(data: bytes, told: Mapping[str, str] | None = None) -> Read:
         return read(read_workbook(data), BALLOTS, told)
     except Refused as refused:
         require(refused.refusal is not TOO_MANY_ROWS, TOO_BIG)
-        numbered = [name for name in refused.facts.get("headings", ()) if re.search(r"\d", name)]
-        require(len(numbered) < 2, FOR_EACH)
+        numbered_headings = [name for name in refused.facts.get("headings", ()) if re.search(r"\d", name)]
+        require(len(numbered_headings) < 2, FOR_EACH)
         raise

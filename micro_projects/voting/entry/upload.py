@@ -45,52 +45,52 @@ def check(round_: Round, person_id: int, data: bytes, told: Mapping[str, str] | 
     """Validate an uploaded file as this worker's ballot entries. Raises `Refused` if it cannot be read at all."""
     table = paper_table.table(data, told)
     rows, faults = table.rows, table.faults
-    good: list[tuple[str, Marks]] = []
-    seen: dict[str, int] = {}
-    in_doubt: list[str] = []
+    valid_rows: list[tuple[str, Marks]] = []
+    line_by_serial: dict[str, int] = {}
+    ambiguous_lines: list[str] = []
     terms, numbers = queries.terms(round_), paper_entry_queries.numbers(round_.id)
-    for row, serial in _with_good_serials(round_, person_id, rows, seen, faults):
+    for row, serial in _with_good_serials(round_, person_id, rows, line_by_serial, faults):
         try:
-            good.append((serial, paper_marks.read(row.cells["marks"], terms, numbers)))
-        except Refused as no:
-            faults.append(_fault(row, no.refusal, no.facts))
+            valid_rows.append((serial, paper_marks.read(row.cells["marks"], terms, numbers)))
+        except Refused as error:
+            faults.append(_fault(row, error.refusal, error.facts))
             continue
         if isinstance(row.cells["marks"], paper_table.InDoubt):
-            in_doubt.append(str(row.line))
+            ambiguous_lines.append(str(row.line))
     faults = sorted(faults, key=lambda fault: fault.line)
-    understood = build_preview(table, paper_table.BALLOTS, told)
-    if in_doubt:
-        understood.notes.insert(0, _(paper_table.IN_DOUBT) % {"lines": ", ".join(in_doubt)})
-    return Checked(good, faults, understood)
+    preview = build_preview(table, paper_table.BALLOTS, told)
+    if ambiguous_lines:
+        preview.notes.insert(0, _(paper_table.IN_DOUBT) % {"lines": ", ".join(ambiguous_lines)})
+    return Checked(valid_rows, faults, preview)
 
 
 def _with_good_serials(
-    round_: Round, person_id: int, rows: Sequence[Row], seen: dict[str, int], faults: list[Fault]
+    round_: Round, person_id: int, rows: Sequence[Row], line_by_serial: dict[str, int], faults: list[Fault]
 ) -> list[tuple[Row, str]]:
     """Return (row, serial) for the rows whose serial this worker may enter; append the others to `faults`."""
-    read: list[tuple[Row, str]] = []
+    parsed_rows: list[tuple[Row, str]] = []
     for row in rows:
         try:
             serial = paper_numbers.read_serial(row.cells["serial"])
-        except Refused as no:
-            faults.append(_fault(row, no.refusal, no.facts))
+        except Refused as error:
+            faults.append(_fault(row, error.refusal, error.facts))
             continue
-        if serial in seen:
-            faults.append(Fault(row.line, _(_TWICE) % {"other": seen[serial]}))
+        if serial in line_by_serial:
+            faults.append(Fault(row.line, _(_TWICE) % {"other": line_by_serial[serial]}))
             continue
-        seen[serial] = row.line
-        read.append((row, serial))
-    there = paper_entry_queries.sheets(round_.id, person_id)
-    good: list[tuple[Row, str]] = []
-    for row, serial in read:
-        against = there.against(serial)
-        if against is None:
-            good.append((row, serial))
+        line_by_serial[serial] = row.line
+        parsed_rows.append((row, serial))
+    serials = paper_entry_queries.sheets(round_.id, person_id)
+    valid_rows: list[tuple[Row, str]] = []
+    for row, serial in parsed_rows:
+        refusal = serials.against(serial)
+        if refusal is None:
+            valid_rows.append((row, serial))
         else:
-            faults.append(_fault(row, against, {"serial": paper_numbers.serial(serial)}))
-    return good
+            faults.append(_fault(row, refusal, {"serial": paper_numbers.serial(serial)}))
+    return valid_rows
 
 
-def _fault(row: Row, no: Refusal, facts: dict[str, object]) -> Fault:
+def _fault(row: Row, refusal: Refusal, facts: dict[str, object]) -> Fault:
     """Convert a refusal into a translated error for one spreadsheet row."""
-    return Fault(row.line, translate_refusal(no, facts)[0])
+    return Fault(row.line, translate_refusal(refusal, facts)[0])

@@ -41,9 +41,9 @@ def paper_upload_form(code: str) -> Any:
 def paper_sample(code: str) -> Any:
     """Download a CSV template with the expected headings."""
     round_for(code, "paper.enter")
-    answer = Response("\ufeff" + paper_table.SAMPLE, mimetype="text/csv")
-    save_as(answer, "ballots.csv")
-    return answer
+    response = Response("\ufeff" + paper_table.SAMPLE, mimetype="text/csv")
+    save_as(response, "ballots.csv")
+    return response
 
 
 @bp.post("/rounds/<code>/paper/upload")
@@ -54,28 +54,28 @@ def paper_upload_check(code: str) -> Any:
     if "token" not in request.form and not form.validate():
         return _upload(round_, form, None), 422
     data, file = pending_files.read_upload(form.file, f"{_purpose(round_)}:file")
-    said = import_feedback.read_column_choices(paper_table.BALLOTS)
+    choices = import_feedback.read_column_choices(paper_table.BALLOTS)
     try:
         with concurrency_limit.acquire_slot():
-            checked = paper_upload.check(round_, get_actor().id, data, said)
+            validated = paper_upload.check(round_, get_actor().id, data, choices)
     except Refused as refused:
-        asked = import_feedback.build_column_questions(paper_table.BALLOTS, refused, said)
-        return _upload(round_, form, refused, asked, file), refused.refusal.status
-    asked = checked.shown.asked if checked.shown else None
-    faults = import_feedback.format_faults(checked.faults, asked.sheet if asked else "")
-    token = pending_files.keep(checked.kept(), _purpose(round_)) if checked.good else ""
-    shown = page(
+        questions = import_feedback.build_column_questions(paper_table.BALLOTS, refused, choices)
+        return _upload(round_, form, refused, questions, file), refused.refusal.status
+    questions = validated.shown.asked if validated.shown else None
+    faults = import_feedback.format_faults(validated.faults, questions.sheet if questions else "")
+    token = pending_files.keep(validated.kept(), _purpose(round_)) if validated.good else ""
+    html = page(
         "paper_upload_check.html",
         round_,
         form=ConfirmForm(formdata=None, token=token),
         faults=faults[:MOST_FAULTS],
         more=len(faults) - MOST_FAULTS,
-        wrong=len({fault.line for fault in checked.faults}),
-        good=len(checked.good),
-        shown=checked.shown,
+        wrong=len({fault.line for fault in validated.faults}),
+        good=len(validated.good),
+        shown=validated.shown,
         file=file,
     )
-    return shown, 422 if not checked.good else 200
+    return html, 422 if not validated.good else 200
 
 
 @bp.post("/rounds/<code>/paper/upload/confirm")
@@ -84,9 +84,9 @@ def paper_upload_confirm(code: str) -> Any:
     """Enter the validated rows: all of them, or none if one can no longer be entered."""
     round_, form = round_for(code, "paper.enter"), ConfirmForm()
     token = form.token.data or ""
-    good = paper_upload.taken(pending_files.load_pending_file(token, _purpose(round_)))
+    valid_rows = paper_upload.taken(pending_files.load_pending_file(token, _purpose(round_)))
     with begin_write() as at:
-        paper_entry_actions.enter_file(get_actor(), round_, good, at)
+        paper_entry_actions.enter_file(get_actor(), round_, valid_rows, at)
     pending_files.drop(token)
     remember_choices(paper_table.BALLOTS, import_feedback.read_column_choices(paper_table.BALLOTS))
     return redirect(url_for("voting.paper_differences", code=code), 303)
@@ -101,7 +101,7 @@ def _upload(
     round_: Round,
     form: UploadForm,
     refused: Refused | None,
-    asked: import_feedback.ColumnQuestions | None = None,
+    questions: import_feedback.ColumnQuestions | None = None,
     file: str = "",
 ) -> Any:
     """Render the form for uploading a table of paper ballots, with any error or questions about its columns."""
@@ -110,7 +110,7 @@ def _upload(
         round_,
         form=form,
         extra=format_refusal_lines(refused),
-        asked=asked,
+        asked=questions,
         file=file,
         finish=paper_queries.finish(round_.id),
         invalid=[(key, INVALID[reason]) for key, reason in BY_KEY.items()],

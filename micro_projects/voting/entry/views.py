@@ -35,15 +35,15 @@ SHOWN = 8
 """How many of the worker's latest entries the page shows."""
 
 
-def _read(round_: Round, typed: str) -> Marks:
+def _read(round_: Round, text: str) -> Marks:
     """Parse a paper ballot's typed marks under the round's ballot rules."""
-    return paper_marks.read(typed, queries.terms(round_), paper_entry_queries.numbers(round_.id))
+    return paper_marks.read(text, queries.terms(round_), paper_entry_queries.numbers(round_.id))
 
 
 def _said(round_: Round, rows: Sequence[PaperEntry | PaperSettlement]) -> list[str]:
     """Format stored readings of paper ballots for display, using the projects' ballot numbers."""
-    places = {code: place for place, code in paper_entry_queries.numbers(round_.id).items()}
-    return [said(Marks(row.content, row.reason), places) for row in rows]
+    numbers = {code: number for number, code in paper_entry_queries.numbers(round_.id).items()}
+    return [said(Marks(row.content, row.reason), numbers) for row in rows]
 
 
 @bp.get("/rounds/<code>/paper/entry")
@@ -58,41 +58,43 @@ def paper_entry(code: str) -> Any:
 def paper_enter(code: str) -> Any:
     """Enter one paper ballot; a minus sign in place of the serial undoes the latest entry."""
     round_, form = round_for(code, "paper.enter"), EntryForm()
-    typed = (form.serial.data or "").strip()
+    typed_serial = (form.serial.data or "").strip()
 
-    def enter(at: datetime) -> str:
+    def enter_ballot(at: datetime) -> str:
         """Enter the typed ballot, or undo the last entry if the undo key was typed; return "entered" or "undone"."""
-        if typed in (UNDO, "－", "—"):
+        if typed_serial in (UNDO, "－", "—"):
             _undo(round_, at)
             return "undone"
-        serial = paper_numbers.read_serial(typed)
-        require(paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=typed[:40])
+        serial = paper_numbers.read_serial(typed_serial)
+        require(
+            paper_entry_queries.serial(round_.id, serial), paper_rules.NO_SERIAL, serial=typed_serial[:40]
+        )
         paper_entry_actions.enter(get_actor(), round_, serial, _read(round_, form.marks.data or ""), at)
         return "entered"
 
     return handle_form(
         None,
-        enter,
+        enter_ballot,
         lambda refused: _entry(round_, form, refused),
-        lambda done: url_for("voting.paper_entry", code=code, done=done),
+        lambda outcome: url_for("voting.paper_entry", code=code, done=outcome),
         within=begin_write,
     )
 
 
 def _entry(round_: Round, form: EntryForm, refused: Refused | None) -> Any:
     """Render the form for entering paper ballots, with the worker's latest entries and any error."""
-    sitting = paper_entry_queries.open_pass(round_.id, get_actor().id)
-    newest = list(paper_entry_queries.last_of(sitting.id, SHOWN)) if sitting else []
-    at_marks = refused is not None and refused.refusal.code in paper_rules.ABOUT_MARKS
-    (form.marks if at_marks else form.serial).errors = format_refusal_lines(refused)
+    entry_pass = paper_entry_queries.open_pass(round_.id, get_actor().id)
+    latest_entries = list(paper_entry_queries.last_of(entry_pass.id, SHOWN)) if entry_pass else []
+    is_marks_error = refused is not None and refused.refusal.code in paper_rules.ABOUT_MARKS
+    (form.marks if is_marks_error else form.serial).errors = format_refusal_lines(refused)
     return page(
         "paper_entry.html",
         round_,
         form=form,
-        at_marks=at_marks,
-        newest=list(zip(newest, _said(round_, newest), strict=True)),
-        ballots=paper_entry_queries.count_of(sitting.id) if sitting else 0,
-        going_on=sitting is not None,
+        at_marks=is_marks_error,
+        newest=list(zip(latest_entries, _said(round_, latest_entries), strict=True)),
+        ballots=paper_entry_queries.count_of(entry_pass.id) if entry_pass else 0,
+        going_on=entry_pass is not None,
         used=paper_queries.account(round_.id).used,
         until=paper_entry_queries.deadline(round_),
         finish=paper_queries.finish(round_.id),
@@ -133,9 +135,9 @@ def paper_finish_pass(code: str) -> Any:
 @allow("paper.close_pass")
 def paper_close_pass(code: str) -> Any:
     """Finish another worker's session of entering paper ballots on their behalf."""
-    round_, whose = round_for(code, "paper.close_pass"), request.form.get("whose", 0, type=int)
+    round_, worker_id = round_for(code, "paper.close_pass"), request.form.get("whose", 0, type=int)
     with begin_write() as at:
-        paper_entry_actions.close_pass(get_actor(), round_, whose, at)
+        paper_entry_actions.close_pass(get_actor(), round_, worker_id, at)
     return redirect(url_for("voting.paper_differences", code=code), 303)
 
 
@@ -147,16 +149,16 @@ def paper_close_pass(code: str) -> Any:
 def paper_differences(code: str) -> Any:
     """Show each worker's entry progress and the ballots entered differently."""
     round_ = round_for(code, "paper.settle")
-    there = paper_entry_queries.differences(round_.id)
-    readings = [[d.first, d.second] for d in there]
-    settled = [d.settlement for d in there if d.settlement is not None]
-    flat = _said(round_, [*(row for pair in readings for row in pair), *settled])
-    ends = dict(zip([row.serial for row in settled], flat[2 * len(there) :], strict=True))
+    differences = paper_entry_queries.differences(round_.id)
+    readings = [[difference.first, difference.second] for difference in differences]
+    settlements = [difference.settlement for difference in differences if difference.settlement is not None]
+    formatted = _said(round_, [*(row for pair in readings for row in pair), *settlements])
+    rulings = dict(zip([row.serial for row in settlements], formatted[2 * len(differences) :], strict=True))
     return page(
         "paper_differences.html",
         round_,
-        differences=list(zip(there, flat[::2], flat[1::2], strict=False)),
-        ends=ends,
+        differences=list(zip(differences, formatted[::2], formatted[1::2], strict=False)),
+        ends=rulings,
         progress=paper_entry_queries.progress(round_.id),
         entered=paper_queries.entered(round_.id, shown=True),
         once=paper_entry_queries.read_once(round_.id),
@@ -194,17 +196,17 @@ def _difference(round_: Round, serial: str, form: SettleForm, refused: Refused |
     """Render a ballot's two differing readings with the form to settle them; raises `Refused` if they do not
     differ.
     """
-    there = paper_entry_queries.differences(round_.id, serial)
-    require(there, paper_rules.NO_DIFFERENCE, serial=serial[:20])
-    readings = _said(round_, [there[0].first, there[0].second])
+    differences = paper_entry_queries.differences(round_.id, serial)
+    require(differences, paper_rules.NO_DIFFERENCE, serial=serial[:20])
+    readings = _said(round_, [differences[0].first, differences[0].second])
     return page(
         "paper_difference.html",
         round_,
-        difference=there[0],
+        difference=differences[0],
         readings=readings,
         form=form,
         extra=format_refusal_lines(refused),
-        mine=get_actor().id in (there[0].first.by_id, there[0].second.by_id),
+        mine=get_actor().id in (differences[0].first.by_id, differences[0].second.by_id),
         invalid=[(key, paper_rules.INVALID[reason]) for key, reason in paper_rules.BY_KEY.items()],
     )
 

@@ -67,25 +67,29 @@ def must_freeze_at(cycle: Cycle, candidates: Sequence[Candidate]) -> datetime | 
     and no later than the deadline for repeating a void round if proposals returned from one. A session
     already called to decide simplified proposals does not wait either.
     """
-    posted = [c.standing.d2_at for c in candidates if c.standing.ready and c.standing.d2_at]
-    if not posted:
+    posted_times = [
+        candidate.standing.d2_at
+        for candidate in candidates
+        if candidate.standing.ready and candidate.standing.d2_at
+    ]
+    if not posted_times:
         return None
-    until = places.due_after(min(posted), cycle.pack.freeze_days)
+    deadline = places.due_after(min(posted_times), cycle.pack.freeze_days)
     simplified = candidates[0].proposal.simplified
     agenda = sessions.live_items(cycle.place_id) if simplified else {}
     for candidate in candidates:
-        if called := agenda.get(("proposal.resolve", candidate.proposal.id)):
-            until = min(until, called[1] - BEFORE_SESSION)
-    if any(c.standing.state == "on_ballot" for c in candidates):
-        for void in queries.list_by_procedure(cycle.id, simplified)[-1:]:
-            until = min(until, rules.repeat_by(void.state_since, ZONE))
-    return until
+        if agenda_item := agenda.get(("proposal.resolve", candidate.proposal.id)):
+            deadline = min(deadline, agenda_item[1] - BEFORE_SESSION)
+    if any(candidate.standing.state == "on_ballot" for candidate in candidates):
+        for void_round in queries.list_by_procedure(cycle.id, simplified)[-1:]:
+            deadline = min(deadline, rules.repeat_by(void_round.state_since, ZONE))
+    return deadline
 
 
 def may_freeze(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> bool:
     """Return whether the cycle's round may be frozen now (P10): its proposals are ready or the wait is over."""
-    standings = [c.standing for c in candidates]
-    return rules.may_freeze(standings, must_freeze_at(cycle, candidates), now)
+    readiness = [candidate.standing for candidate in candidates]
+    return rules.may_freeze(readiness, must_freeze_at(cycle, candidates), now)
 
 
 def waits_after_void(void: Round, now: datetime) -> bool:
@@ -102,28 +106,44 @@ def leave_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
     """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
     candidates = freezing_queries.candidates([cycle.id], simplified)[cycle.id]
-    held = queries.list_by_procedure(cycle.id, simplified)
-    require(may_freeze(cycle, candidates, now) and held and held[-1].state == "void", rules.NOT_ROUND_YET)
+    rounds = queries.list_by_procedure(cycle.id, simplified)
+    require(may_freeze(cycle, candidates, now) and rounds and rounds[-1].state == "void", rules.NOT_ROUND_YET)
     require(
-        not waits_after_void(held[-1], now) and freezing_queries.lacks_money(held[-1]), rules.NOT_ROUND_YET
+        not waits_after_void(rounds[-1], now) and freezing_queries.lacks_money(rounds[-1]),
+        rules.NOT_ROUND_YET,
     )
-    ready, left = [c.proposal for c in candidates if c.standing.ready], budget_of(cycle)
-    _leave_off(by, [c for c in candidates if not c.standing.ready], now, no_list=True)
+    ready, remaining_budget = (
+        [candidate.proposal for candidate in candidates if candidate.standing.ready],
+        budget_of(cycle),
+    )
+    _leave_off(by, [candidate for candidate in candidates if not candidate.standing.ready], now, no_list=True)
     with batch_notifications():
-        take_each([p for p in ready if p.state == "on_ballot"], "not_fund", by=by, at=now, holder=rules.COUNT)
-        take_each([p for p in ready if p.state == "advanced"], "defer", by=by, at=now, no_money=True)
+        take_each(
+            [proposal for proposal in ready if proposal.state == "on_ballot"],
+            "not_fund",
+            by=by,
+            at=now,
+            holder=rules.COUNT,
+        )
+        take_each(
+            [proposal for proposal in ready if proposal.state == "advanced"],
+            "defer",
+            by=by,
+            at=now,
+            no_money=True,
+        )
         for proposal in ready:
-            notifications.no_money(proposal, now, some_left=bool(left))
+            notifications.no_money(proposal, now, some_left=bool(remaining_budget))
     # Already published; these later proposals have their own log entries.
-    if freezing_queries.is_not_repeated(held[-1]):
+    if freezing_queries.is_not_repeated(rounds[-1]):
         return
-    words = (
-        build_message(TOO_LITTLE, round=held[-1].code, left=left)
-        if left
-        else build_message(NO_MONEY, round=held[-1].code)
+    message = (
+        build_message(TOO_LITTLE, round=rounds[-1].code, left=remaining_budget)
+        if remaining_budget
+        else build_message(NO_MONEY, round=rounds[-1].code)
     )
-    disclose_about(held[-1], rules.NOT_REPEATED, words, at=now, facts={"round": held[-1].code})
-    telling.not_repeated(held[-1], now)
+    disclose_about(rounds[-1], rules.NOT_REPEATED, message, at=now, facts={"round": rounds[-1].code})
+    telling.not_repeated(rounds[-1], now)
 
 
 def leave_excluded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
@@ -133,33 +153,43 @@ def leave_excluded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool =
     This applies even if no further round follows.
     """
     permit(by, "round.freeze", cycle.place_id, cycle.path)
-    out = [
-        c for c in freezing_queries.candidates([cycle.id], simplified)[cycle.id] if c.standing.back_in_vain
+    excluded = [
+        candidate
+        for candidate in freezing_queries.candidates([cycle.id], simplified)[cycle.id]
+        if candidate.standing.back_in_vain
     ]
-    require(out and not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
-    _leave_off(by, out, now)
+    require(excluded and not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
+    _leave_off(by, excluded, now)
 
 
 def waited_out(cycle: Cycle, candidates: Sequence[Candidate], now: datetime) -> list[Candidate]:
     """Return the council-approved proposals that did not become ready for the ballot within `freeze_days` working
     days of their deliberation notice (D2); empty if any proposal is ready.
     """
-    if any(c.standing.ready for c in candidates):
+    if any(candidate.standing.ready for candidate in candidates):
         return []
-    let_go = [(c, c.standing.d2_at) for c in candidates if c.standing.state == "advanced" and c.standing.gate]
-    if not let_go:
+    released = [
+        (candidate, candidate.standing.d2_at)
+        for candidate in candidates
+        if candidate.standing.state == "advanced" and candidate.standing.gate
+    ]
+    if not released:
         return []
     calendar, days = places.calendar(), cycle.pack.freeze_days
-    return [c for c, posted in let_go if posted and add_working_days(posted, days, calendar) <= now]
+    return [
+        candidate
+        for candidate, posted_at in released
+        if posted_at and add_working_days(posted_at, days, calendar) <= now
+    ]
 
 
 def leave_unready(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool = False) -> None:
     """After a void round, defer the proposals that did not become ready in time, as freezing would (invariant 14)."""
     permit(by, "round.freeze", cycle.place_id, cycle.path)
-    out = waited_out(cycle, freezing_queries.candidates([cycle.id], simplified)[cycle.id], now)
-    held = queries.list_by_procedure(cycle.id, simplified)
-    require(out and held and held[-1].state == "void", rules.NOT_ROUND_YET)
-    _leave_off(by, out, now, no_list=True)
+    overdue = waited_out(cycle, freezing_queries.candidates([cycle.id], simplified)[cycle.id], now)
+    rounds = queries.list_by_procedure(cycle.id, simplified)
+    require(overdue and rounds and rounds[-1].state == "void", rules.NOT_ROUND_YET)
+    _leave_off(by, overdue, now, no_list=True)
 
 
 def freeze(
@@ -176,31 +206,47 @@ def freeze(
     number = queries.next_number(cycle.place_id, cycle.id)
     require(number == 1 or not queries.unfinished(cycle.id), rules.NOT_ROUND_YET)
     require(number == 1 or not freezing_queries.awaits_approval(cycle.id), rules.NOT_ROUND_YET)
-    for void in queries.list_by_procedure(cycle.id, simplified)[-1:] if number > 1 else ():
-        require(void.state == "void", rules.NOT_ROUND_YET)
-        require(not (waits_after_void(void, now) or freezing_queries.lacks_money(void)), rules.NOT_ROUND_YET)
+    for void_round in queries.list_by_procedure(cycle.id, simplified)[-1:] if number > 1 else ():
+        require(void_round.state == "void", rules.NOT_ROUND_YET)
+        require(
+            not (waits_after_void(void_round, now) or freezing_queries.lacks_money(void_round)),
+            rules.NOT_ROUND_YET,
+        )
     require(not funds_nothing(cycle, candidates), rules.NOT_ROUND_YET)  # another batch may have been first
-    ready = [c.proposal for c in candidates if c.standing.ready]
+    ready = [candidate.proposal for candidate in candidates if candidate.standing.ready]
     # Must precede any audit entry written by this transaction.
     roll = enrolment.read(cycle.pack.unit, cycle.place_id, ahead)
-    _leave_off(by, [c for c in candidates if not c.standing.ready], now)
+    _leave_off(by, [candidate for candidate in candidates if not candidate.standing.ready], now)
     place = db.session.get_one(Place, cycle.place_id)
     subject = journal.new_subject("round", f"{cycle.code}-R{number}", place.id, cycle.path, cycle.id)
-    versions = freezing_queries.versions([p.id for p in ready])
+    versions = freezing_queries.versions([proposal.id for proposal in ready])
     groups = [[member.id for member in group.members] for group in group_queries.standing(cycle.id)]
-    marks = group_rules.marks(groups, [p.id for p in ready])
-    opined = opinions.in_force([p.id for p in ready])
+    group_labels = group_rules.marks(groups, [proposal.id for proposal in ready])
+    current_opinions = opinions.in_force([proposal.id for proposal in ready])
     lines = [
-        _line(subject.id, at, p, versions[p.id], marks.get(p.id, ""), opined.get(p.id))
-        for at, p in enumerate(ready, start=1)
+        _line(
+            subject.id,
+            position,
+            proposal,
+            versions[proposal.id],
+            group_labels.get(proposal.id, ""),
+            current_opinions.get(proposal.id),
+        )
+        for position, proposal in enumerate(ready, start=1)
     ]
     round_ = _round(cycle, subject, number, lines, roll.voters, now, simplified)
     db.session.add(round_)
     db.session.flush()
     _keep(lines)
     enrolment.note(round_, roll)
-    with followers_of([p.id for p in ready]), batch_notifications():
-        take_all([p for p in ready if p.state == "advanced"], "ballot", by=by, at=now, round=subject.code)
+    with followers_of([proposal.id for proposal in ready]), batch_notifications():
+        take_all(
+            [proposal for proposal in ready if proposal.state == "advanced"],
+            "ballot",
+            by=by,
+            at=now,
+            round=subject.code,
+        )
     journal.write_audit_entry(
         by,
         "round.freeze",
@@ -226,35 +272,41 @@ def freeze(
     return round_
 
 
-def _leave_off(by: Actor, others: Sequence[Candidate], now: datetime, *, no_list: bool = False) -> None:
+def _leave_off(by: Actor, candidates: Sequence[Candidate], now: datetime, *, no_list: bool = False) -> None:
     """Defer the advanced proposals left off the ballot, end excluded ones from a void round, and notify their
     authors.
 
     `no_list`: no new round is being frozen.
     """
     facts = {"no_list": True} if no_list else {}
-    held = [c for c in others if c.proposal.state == "advanced"]
-    out = [c.proposal for c in others if c.proposal.state == "on_ballot"]
+    advanced = [candidate for candidate in candidates if candidate.proposal.state == "advanced"]
+    returned = [candidate.proposal for candidate in candidates if candidate.proposal.state == "on_ballot"]
     with batch_notifications():
-        take_each([c.proposal for c in held if not c.standing.excluded], "defer", by=by, at=now, **facts)
-        excluded = [c.proposal for c in held if c.standing.excluded]
+        take_each(
+            [candidate.proposal for candidate in advanced if not candidate.standing.excluded],
+            "defer",
+            by=by,
+            at=now,
+            **facts,
+        )
+        excluded = [candidate.proposal for candidate in advanced if candidate.standing.excluded]
         take_each(excluded, "defer", by=by, at=now, excluded=True, **facts)
-        for late in held:
-            notifications.deferred(late.proposal, late.standing, now, no_list=no_list)
-        take_each(out, "not_fund", by=by, at=now, holder=rules.COUNT)
-        for proposal in out:
+        for candidate in advanced:
+            notifications.deferred(candidate.proposal, candidate.standing, now, no_list=no_list)
+        take_each(returned, "not_fund", by=by, at=now, holder=rules.COUNT)
+        for proposal in returned:
             notifications.excluded(proposal, now)
-    if out:
-        disclose_not_voted_again(out, now, excluded=True)
+    if returned:
+        disclose_not_voted_again(returned, now, excluded=True)
 
 
 def _line(
     round_id: int,
-    at: int,
+    position: int,
     proposal: Proposal,
     version: ProposalVersion,
     group: str,
-    opined: opinions.InForce | None,
+    opinion: opinions.InForce | None,
 ) -> RoundProject:
     """Build a proposal's ballot row from its publicly posted text, costed at the expert opinion's price or else the
     estimate.
@@ -265,8 +317,8 @@ def _line(
         code=proposal.code,
         title=version.title,
         text_hash=version.text_hash,
-        cost=freezing_queries.cost_of(version, opined),
-        place=at,
+        cost=freezing_queries.cost_of(version, opinion),
+        place=position,
         exclusive_group=group,
         withdrawn=False,
         official="",
@@ -276,8 +328,8 @@ def _line(
 def _keep(lines: Sequence[RoundProject]) -> None:
     """Insert the ballot rows in one statement; the ORM would send one per row to fetch its key."""
     columns = "round_id proposal_id code title text_hash place exclusive_group withdrawn official"
-    values = attrgetter(*columns.split(), "cost.fen")
-    bulk.insert_rows(RoundProject, f"{columns} cost", [values(line) for line in lines])
+    get_values = attrgetter(*columns.split(), "cost.fen")
+    bulk.insert_rows(RoundProject, f"{columns} cost", [get_values(line) for line in lines])
 
 
 def _round(
@@ -290,10 +342,10 @@ def _round(
     simplified: bool,
 ) -> Round:
     """Build the `Round` row with its frozen terms and their hash, creating the ballot key if residents vote."""
-    pack = cycle.pack.for_procedure(simplified)
+    ruleset = cycle.pack.for_procedure(simplified)
     earliest = now if simplified else cycles.phases(cycle.id)["voting"].starts_at
     opens = rules.opening(earliest, now, places.calendar().zone)
-    closes = opens + timedelta(days=pack.round_days)
+    closes = opens + timedelta(days=ruleset.round_days)
     facts = frozen(cycle, subject, lines, voters, simplified=simplified) | {
         "opens_at": opens.isoformat(),
         "closes_at": closes.isoformat(),
@@ -310,34 +362,34 @@ def _round(
         imported=False,
         title="",
         currency="CNY",
-        form=pack.ballot_form,
+        form=ruleset.ballot_form,
         most=facts["most"],
         points=facts["points"],
-        rule=pack.rule,
-        least_floor=pack.min_score_floor,
-        least_share=pack.min_score_share,
+        rule=ruleset.rule,
+        least_floor=ruleset.min_score_floor,
+        least_share=ruleset.min_score_share,
         overshoot=facts["overshoot"],
-        add_step=Money(pack.add_step),
+        add_step=Money(ruleset.add_step),
         tie_rule="lot",
         number_source=NUMBER_SOURCE,
         budget=Money(facts["budget"]),
-        unit=pack.unit,
-        channels=pack.channels,
+        unit=ruleset.unit,
+        channels=ruleset.channels,
         roll_size=facts["roll_size"],
-        min_turnout=pack.min_turnout,
-        records_from=pack.records_from,
-        extension_days=pack.extension_days,
-        entering_days=pack.entering_days,
-        receipts=pack.receipts,
-        keepers=pack.key_keepers,
+        min_turnout=ruleset.min_turnout,
+        records_from=ruleset.records_from,
+        extension_days=ruleset.extension_days,
+        entering_days=ruleset.entering_days,
+        receipts=ruleset.receipts,
+        keepers=ruleset.key_keepers,
         invalid=0,
         opens_at=opens,
         closes_at=closes,
         simplified=simplified,
-        resolve_by=pack.resolve_by,
+        resolve_by=ruleset.resolve_by,
         frozen_hash=frozen_hash,
         frozen_json=frozen_json.decode(),
-        public_key=round_keys.make(subject.code) if pack.resolve_by == "residents" else None,
+        public_key=round_keys.make(subject.code) if ruleset.resolve_by == "residents" else None,
         ballot_size=record_content.size_for(frozen_hash, [line.code for line in lines], facts["points"]),
     )
 
@@ -353,9 +405,9 @@ def _sentence(round_: Round, place: Place, year: int, projects: int) -> Sentence
     }
     if round_.resolve_by == "council":
         return build_message(FROZEN_COUNCIL, **facts)
-    frozen_ = IN_HOUSEHOLDS[FROZEN] if round_.unit == "household" else FROZEN
+    msgid = IN_HOUSEHOLDS[FROZEN] if round_.unit == "household" else FROZEN
     opens = {"moment": round_.opens_at.isoformat()}
-    return build_message(frozen_, **facts, roll=round_.roll_size, opens=opens, closes=round_.closes_at)
+    return build_message(msgid, **facts, roll=round_.roll_size, opens=opens, closes=round_.closes_at)
 
 
 def _loaded(round_: Round) -> dict[str, Any]:

@@ -33,8 +33,8 @@ def frozen(
 
     Pass `roll_size` if voters are already counted.
     """
-    pack, budget = cycle.pack.for_procedure(simplified), budget_of(cycle)
-    if simplified and pack.resolve_by == "council":  # leave the rest to other batches
+    ruleset, budget = cycle.pack.for_procedure(simplified), budget_of(cycle)
+    if simplified and ruleset.resolve_by == "council":  # leave the rest to other batches
         budget = min(budget, Money.sum(line.cost for line in lines))
     return {
         **({"simplified": True} if simplified else {}),
@@ -49,25 +49,25 @@ def frozen(
             for line in lines
         ],
         "budget": budget.fen,
-        "form": pack.ballot_form,
-        "most": min(pack.ballot_choices, len(lines)),
-        "points": pack.ballot_points if pack.ballot_form == "points" else 0,
-        "rule": pack.rule,
-        "least_floor": pack.min_score_floor,
-        "least_share": pack.min_score_share,
-        "add_step": pack.add_step,
+        "form": ruleset.ballot_form,
+        "most": min(ruleset.ballot_choices, len(lines)),
+        "points": ruleset.ballot_points if ruleset.ballot_form == "points" else 0,
+        "rule": ruleset.rule,
+        "least_floor": ruleset.min_score_floor,
+        "least_share": ruleset.min_score_share,
+        "add_step": ruleset.add_step,
         "overshoot": 0 if simplified else _allowance(cycle, budget),
         "ties": ["cost", "lot"],
         "number_source": NUMBER_SOURCE,
-        "unit": pack.unit,
-        "roll_size": _roll_size(pack.unit, subject.place_id) if roll_size is None else roll_size,
-        "min_turnout": pack.min_turnout,
-        "extension_days": pack.extension_days,
-        "channels": pack.channels.split(),
-        "entering_days": pack.entering_days,
-        "receipts": pack.receipts,
-        "keepers": pack.key_keepers,
-        "resolve_by": pack.resolve_by,
+        "unit": ruleset.unit,
+        "roll_size": _roll_size(ruleset.unit, subject.place_id) if roll_size is None else roll_size,
+        "min_turnout": ruleset.min_turnout,
+        "extension_days": ruleset.extension_days,
+        "channels": ruleset.channels.split(),
+        "entering_days": ruleset.entering_days,
+        "receipts": ruleset.receipts,
+        "keepers": ruleset.key_keepers,
+        "resolve_by": ruleset.resolve_by,
         "pack_hash": as_hex(cycle.pack_hash),
     }
 
@@ -84,10 +84,10 @@ def budget_of(cycle: Cycle) -> Money:
 
 def most_for_one(cycle: Cycle) -> Money:
     """Return the highest cost one project could be funded at in a round frozen now, including any usable overshoot."""
-    pack, budget = cycle.pack, budget_of(cycle)
-    if pack.ballot_form == "budgeted":
+    ruleset, budget = cycle.pack, budget_of(cycle)
+    if ruleset.ballot_form == "budgeted":
         return budget
-    return budget + pack.share(_allowance(cycle, budget), budget)
+    return budget + ruleset.share(_allowance(cycle, budget), budget)
 
 
 def _allowance(cycle: Cycle, budget: Money) -> int:
@@ -112,12 +112,12 @@ def voters(unit: str, place_id: int) -> Any:
     in_force = (RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
     query = select(RollEntry.id).where(*in_force)
     if unit == "household":
-        first = (
+        first_per_household = (
             select(func.min(RollEntry.id))
             .where(*in_force, RollEntry.household != "")
             .group_by(RollEntry.household)
         )
-        query = query.where(or_(RollEntry.household == "", RollEntry.id.in_(first)))
+        query = query.where(or_(RollEntry.household == "", RollEntry.id.in_(first_per_household)))
     return query
 
 

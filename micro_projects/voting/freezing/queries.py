@@ -64,7 +64,7 @@ def select_without_round(before: Moment, simplified: bool = False) -> Select[int
     An adopted round of the other procedure counts only once every proposal is decided.
     `simplified` proposals do not wait for the phase.
     """
-    taken = (
+    round_count = (
         select(func.count())
         .select_from(Round)
         .join(SubjectRow, SubjectRow.id == Round.id)
@@ -75,14 +75,16 @@ def select_without_round(before: Moment, simplified: bool = False) -> Select[int
         SOME, ProposalCount.in_state.in_((*WAITING, "advanced", "on_ballot"))
     )
     is_last = (Round.simplified == simplified) | Phase.cycle_id.not_in(undecided)
-    busy = any_of(taken.where(Round.state.in_(RUNNING) | and_(Round.state == "adopted", is_last)))
-    with_small = select(SubjectRow.cycle_id).join(Proposal, Proposal.id == SubjectRow.id)
-    with_small = with_small.where(Proposal.state.in_(("advanced", "on_ballot")), Proposal.simplified)
-    started = Cycle.id.in_(with_small) if simplified else Phase.starts_at <= before
+    has_round = any_of(round_count.where(Round.state.in_(RUNNING) | and_(Round.state == "adopted", is_last)))
+    with_simplified = select(SubjectRow.cycle_id).join(Proposal, Proposal.id == SubjectRow.id)
+    with_simplified = with_simplified.where(
+        Proposal.state.in_(("advanced", "on_ballot")), Proposal.simplified
+    )
+    started = Cycle.id.in_(with_simplified) if simplified else Phase.starts_at <= before
     return (
-        select(Cycle.id, Phase.starts_at, taken.scalar_subquery())
+        select(Cycle.id, Phase.starts_at, round_count.scalar_subquery())
         .join(Phase, and_(Phase.cycle_id == Cycle.id, Phase.name == "voting"))
-        .where(Cycle.state == "open", started, ~busy)
+        .where(Cycle.state == "open", started, ~has_round)
         .order_by(Cycle.id)
     )
 
@@ -118,12 +120,18 @@ def review_until(void: Round, now: datetime, states: Sequence[str] = UNDER_REVIE
 def lacks_money(void: Round) -> bool:
     """Return whether the funds left after a void round cover none of the ready proposals; False if none is ready."""
     assert void.cycle_id is not None
-    found = candidates([void.cycle_id], void.simplified)[void.cycle_id]
-    ready = [c.proposal.id for c in found if c.standing.ready]
+    all_candidates = candidates([void.cycle_id], void.simplified)[void.cycle_id]
+    ready = [candidate.proposal.id for candidate in all_candidates if candidate.standing.ready]
     if not ready:
         return False
-    most, opined = most_for_one(db.session.get_one(Cycle, void.cycle_id)), opinions.in_force(ready)
-    return not most or all(cost_of(text, opined.get(key)) > most for key, text in versions(ready).items())
+    max_cost, current_opinions = (
+        most_for_one(db.session.get_one(Cycle, void.cycle_id)),
+        opinions.in_force(ready),
+    )
+    return not max_cost or all(
+        cost_of(version, current_opinions.get(proposal_id)) > max_cost
+        for proposal_id, version in versions(ready).items()
+    )
 
 
 def is_not_repeated(void: Round) -> bool:
@@ -148,20 +156,20 @@ def candidates(cycle_ids: Sequence[int], simplified: bool = False) -> dict[int, 
     rows = [row for row in _with_d2(cycle_ids) if row[0].simplified == simplified]
     ids = [proposal.id for proposal, *_ in rows]
     conditions = condition_queries.load_conditions(proposal for proposal, *_ in rows)
-    same = _same_text(ids)
-    found: dict[int, list[Candidate]] = defaultdict(list)
-    for proposal, posted_at, released_at, held, excluded, minuted in rows:
-        standing = Standing(
+    unchanged_ids = _same_text(ids)
+    by_cycle: dict[int, list[Candidate]] = defaultdict(list)
+    for proposal, posted_at, released_at, holding_objections, excluded, minuted in rows:
+        readiness = Standing(
             state=proposal.state,
-            gate=bool(minuted) and released_at is not None and not held,
-            same_text=proposal.id in same,
+            gate=bool(minuted) and released_at is not None and not holding_objections,
+            same_text=proposal.id in unchanged_ids,
             conditions=frozenset(line.kind for line in conditions[proposal.id] if line.met),
             d2_at=posted_at,
             excluded=bool(excluded),
         )
         assert proposal.cycle_id is not None
-        found[proposal.cycle_id].append(Candidate(proposal, standing))
-    return found
+        by_cycle[proposal.cycle_id].append(Candidate(proposal, readiness))
+    return by_cycle
 
 
 def _with_d2(
@@ -182,31 +190,38 @@ def _select_with_d2(cycle_ids: Sequence[int]) -> Select[*tuple[Any, ...]]:
     posted and took effect, its open objections, whether its group excludes it, and whether the council's vote is
     published.
     """
-    newest = (
+    newest_notice = (
         select(func.max(Notice.id))
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
         .where(NoticeSubject.subject_id == Proposal.id, Notice.kind == "D2")
         .correlate(Proposal)
         .scalar_subquery()
     )
-    against, of = get_alias(NoticeSubject, "against"), get_alias(Notice, "of")
-    held = (
+    objected_subject, objected_notice = get_alias(NoticeSubject, "against"), get_alias(Notice, "of")
+    holding_objections = (
         select(func.count())
         .select_from(Objection)
-        .join(against, against.notice_id == Objection.notice_id)
-        .join(of, of.id == Objection.notice_id)
+        .join(objected_subject, objected_subject.notice_id == Objection.notice_id)
+        .join(objected_notice, objected_notice.id == Objection.notice_id)
         .where(
-            against.subject_id == Proposal.id,
-            of.kind == "D2",
+            objected_subject.subject_id == Proposal.id,
+            objected_notice.kind == "D2",
             Objection.holds(Proposal.id),
         )
         .correlate(Proposal)
         .scalar_subquery()
     )
     return (
-        select(Proposal, Notice.posted_at, NoticeSubject.released_at, held, place_taken(), told("D2"))
+        select(
+            Proposal,
+            Notice.posted_at,
+            NoticeSubject.released_at,
+            holding_objections,
+            place_taken(),
+            told("D2"),
+        )
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .outerjoin(Notice, Notice.id == newest)
+        .outerjoin(Notice, Notice.id == newest_notice)
         .outerjoin(
             NoticeSubject,
             and_(NoticeSubject.notice_id == Notice.id, NoticeSubject.subject_id == Proposal.id),
@@ -228,13 +243,15 @@ def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
     """Build the query for the ids of proposals whose current text is the one in their latest deliberation notice
     (D2), with no rewrite outstanding.
     """
-    newest = (
+    newest_notice = (
         select(func.max(DisclosedText.notice_id))
         .where(DisclosedText.proposal_id == Proposal.id, DisclosedText.kind == "D2")
         .correlate(Proposal)
         .scalar_subquery()
     )
-    owed = exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None)).correlate(Proposal)
+    owes_rewrite = (
+        exists().where(Rerun.proposal_id == Proposal.id, Rerun.settled_at.is_(None)).correlate(Proposal)
+    )
     return (
         select(Proposal.id)
         .join(
@@ -242,9 +259,12 @@ def _select_same_text(proposal_ids: Sequence[int]) -> Select[int]:
             and_(ProposalVersion.proposal_id == Proposal.id, ProposalVersion.number == Proposal.version),
         )
         .join(
-            DisclosedText, and_(DisclosedText.proposal_id == Proposal.id, DisclosedText.notice_id == newest)
+            DisclosedText,
+            and_(DisclosedText.proposal_id == Proposal.id, DisclosedText.notice_id == newest_notice),
         )
-        .where(Proposal.id.in_(proposal_ids), DisclosedText.text_hash == ProposalVersion.text_hash, ~owed)
+        .where(
+            Proposal.id.in_(proposal_ids), DisclosedText.text_hash == ProposalVersion.text_hash, ~owes_rewrite
+        )
     )
 
 

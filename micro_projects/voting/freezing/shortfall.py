@@ -26,9 +26,12 @@ DEFERRED = N_(
 
 def funds_nothing(cycle: Cycle, candidates: Sequence[Candidate]) -> bool:
     """Return whether the money available now covers none of the ready proposals, so that a vote would be pointless."""
-    ready = [one.proposal.id for one in candidates if one.standing.ready]
-    most, opined = most_for_one(cycle), opinions.in_force(ready)
-    return all(queries.cost_of(text, opined.get(key)) > most for key, text in queries.versions(ready).items())
+    ready = [candidate.proposal.id for candidate in candidates if candidate.standing.ready]
+    max_cost, current_opinions = most_for_one(cycle), opinions.in_force(ready)
+    return all(
+        queries.cost_of(version, current_opinions.get(proposal_id)) > max_cost
+        for proposal_id, version in queries.versions(ready).items()
+    )
 
 
 def defer_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool) -> None:
@@ -39,7 +42,7 @@ def defer_unfunded(by: Actor, cycle: Cycle, now: datetime, *, simplified: bool) 
         funds_nothing(cycle, candidates) and not voting_hooks.check_budget_held_elsewhere(cycle.id),
         NOT_ROUND_YET,
     )
-    ready = [one.proposal for one in candidates if one.standing.ready]
+    ready = [candidate.proposal for candidate in candidates if candidate.standing.ready]
     with batch_notifications():
         take_each(ready, "defer", by=by, at=now, budget_spent=True)
         for proposal in ready:

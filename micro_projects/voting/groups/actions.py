@@ -23,8 +23,8 @@ def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: dateti
     """
     permit(by, "ballot.group", cycle.place_id, cycle.path)
     require(not group_queries.is_frozen(cycle.id), group_rules.FROZEN)
-    free = {proposal.code: proposal.id for proposal in group_queries.free(cycle.id)}
-    group_rules.require_group(codes, free, len(group_queries.standing(cycle.id)))
+    ungrouped = {proposal.code: proposal.id for proposal in group_queries.free(cycle.id)}
+    group_rules.require_group(codes, ungrouped, len(group_queries.standing(cycle.id)))
     group = ExclusiveGroup(
         cycle_id=cycle.id,
         number=group_queries.next_number(cycle.id),
@@ -36,12 +36,13 @@ def make(by: Actor, cycle: Cycle, reason: str, codes: Sequence[str], now: dateti
     )
     db.session.add(group)
     db.session.flush()
-    chosen = sorted(set(codes))
+    chosen_codes = sorted(set(codes))
     db.session.add_all(
-        ExclusiveMember(group_id=group.id, proposal_id=free[code], ended_at=None) for code in chosen
+        ExclusiveMember(group_id=group.id, proposal_id=ungrouped[code], ended_at=None)
+        for code in chosen_codes
     )
     db.session.flush()
-    journal.write_audit_entry(by, "ballot.group", cycle.ref, now, number=group.number, proposals=chosen)
+    journal.write_audit_entry(by, "ballot.group", cycle.ref, now, number=group.number, proposals=chosen_codes)
     return group
 
 

@@ -36,13 +36,13 @@ def as_frozen() -> Iterator[Finding]:
     """
     query = select(Round).where(Round.imported.is_(False)).order_by(Round.id)
     for round_ in db.session.scalars(query).all():
-        asked = select(RoundProject.code, RoundProject.exclusive_group).where(
+        groups_query = select(RoundProject.code, RoundProject.exclusive_group).where(
             RoundProject.round_id == round_.id
         )
-        stored = {row[0]: row[1] for row in db.session.execute(asked)}
+        stored = {row[0]: row[1] for row in db.session.execute(groups_query)}
         frozen: Any = canonical.load(round_.frozen_json.encode())
-        said = {project["code"]: project["group"] for project in frozen["projects"]}
-        if stored != said:
+        published = {project["code"]: project["group"] for project in frozen["projects"]}
+        if stored != published:
             yield Finding(CHECK, f"round {round_.code}: its groups are not those it froze")
 
 

@@ -33,6 +33,8 @@ class GroupForm(Form):
     def offer(self, proposals: Sequence[Proposal]) -> None:
         """Set the proposals offered as checkboxes."""
         self.proposals.choices = [
-            SelectChoice(p.code, _("%(title)s，估价%(cost)s", title=p.title, cost=p.estimate))
-            for p in proposals
+            SelectChoice(
+                proposal.code, _("%(title)s，估价%(cost)s", title=proposal.title, cost=proposal.estimate)
+            )
+            for proposal in proposals
         ]

@@ -56,11 +56,13 @@ def place_taken() -> ColumnElement[bool]:
     """Return a SQL condition on `Proposal`: another member of its mutually exclusive group is approved, or was
     refused and may still be approved on review.
     """
-    own, other = get_alias(ExclusiveMember, "own"), get_alias(ExclusiveMember, "other")
+    own_member, other_member = get_alias(ExclusiveMember, "own"), get_alias(ExclusiveMember, "other")
     rival = get_alias(Proposal, "rival")
-    query = select(own.group_id).join(other, other.group_id == own.group_id)
-    query = query.join(rival, rival.id == other.proposal_id).where(rival.state.in_(TAKEN))
-    query = query.where(own.proposal_id == Proposal.id, own.ended_at.is_(None), rival.id != Proposal.id)
+    query = select(own_member.group_id).join(other_member, other_member.group_id == own_member.group_id)
+    query = query.join(rival, rival.id == other_member.proposal_id).where(rival.state.in_(TAKEN))
+    query = query.where(
+        own_member.proposal_id == Proposal.id, own_member.ended_at.is_(None), rival.id != Proposal.id
+    )
     return query.correlate(Proposal).exists()
 
 

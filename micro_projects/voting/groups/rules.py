@@ -40,11 +40,11 @@ def require_group(chosen: Collection[str], free: Collection[str], standing: int)
 
 def marks(groups: Collection[Collection[int]], on_ballot: Collection[int]) -> dict[int, str]:
     """Map proposal ids to group labels (A, B, …), skipping groups with fewer than two members on the ballot."""
-    found: dict[int, str] = {}
-    met = 0
+    labels: dict[int, str] = {}
+    label_index = 0
     for group in groups:
-        there = [proposal for proposal in group if proposal in on_ballot]
-        if len(there) > 1:
-            found |= dict.fromkeys(there, MARKS[met])
-            met += 1
-    return found
+        members = [proposal for proposal in group if proposal in on_ballot]
+        if len(members) > 1:
+            labels |= dict.fromkeys(members, MARKS[label_index])
+            label_index += 1
+    return labels

@@ -44,8 +44,8 @@ LATE_RETURNING = N_("%(round)s截止后到期仍没有两份开票钥匙交回�
 def frozen(round_: Round, by: Actor, now: datetime) -> None:
     """Ask the eligible key trustees of a newly frozen round to take their shares."""
     if keeper_queries.has_keepers(round_):
-        for seat, people_ in _missing(round_, "take", now).items():
-            keeper_letters.ask(people_, round_, seat, "take", return_by(round_), now)
+        for seat, person_ids in _missing(round_, "take", now).items():
+            keeper_letters.ask(person_ids, round_, seat, "take", return_by(round_), now)
 
 
 def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
@@ -58,11 +58,11 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
     require(keeper_queries.has_keepers(round_), rules.NO_KEEPERS)
     require(seat in rules.SEATS and by.holds(frozenset({seat}), round_.path), rules.NOT_A_KEEPER)
     require(round_.state == "frozen", rules.TAKE_LATER)
-    mine = _standing(round_, now).get(seat)
-    if mine is not None:
-        other = people.names([mine.person_id]).get(mine.person_id, "")
-        require(mine.person_id == by.id, rules.SEAT_TAKEN, name=other)
-        require(mine.confirmed_at is None, rules.CONFIRMED)
+    seat_share = _standing(round_, now).get(seat)
+    if seat_share is not None:
+        holder_name = people.names([seat_share.person_id]).get(seat_share.person_id, "")
+        require(seat_share.person_id == by.id, rules.SEAT_TAKEN, name=holder_name)
+        require(seat_share.confirmed_at is None, rules.CONFIRMED)
         journal.write_audit_entry(by, "round.show_share", round_.ref, now, seat=seat)
         return keeper_files.waiting(round_.code, seat)
     require(keeper_queries.seen_by(round_.id, by.id) <= {seat}, rules.ONE_SHARE)
@@ -78,19 +78,19 @@ def take(by: Actor, round_: Round, seat: str, now: datetime) -> Share:
 
 def _standing(round_: Round, now: datetime) -> dict[str, KeyShare]:
     """Return the round's valid key shares by trustee seat."""
-    taken = keeper_queries.standing(round_, keeper_queries.shares(round_.id), now)
-    return {share.seat: share for share in taken}
+    valid_shares = keeper_queries.standing(round_, keeper_queries.shares(round_.id), now)
+    return {share.seat: share for share in valid_shares}
 
 
 def _taken(by: Actor, round_: Round, seat: str, share: Share, now: datetime) -> KeyShare:
     """Build the record of a trustee taking a key share, choosing at random the words they must later confirm."""
-    asked = rules.asked(random.SystemRandom())
+    positions = rules.asked(random.SystemRandom())
     return KeyShare(
         round_id=round_.id,
         seat=seat,
         person_id=by.id,
         fingerprint=keeper_words.fingerprint(share),
-        asked=" ".join(map(str, asked)),
+        asked=" ".join(map(str, positions)),
         taken_at=now,
         confirmed_at=None,
         returned_at=None,
@@ -105,15 +105,17 @@ def confirm(by: Actor, round_: Round, typed: Sequence[str], now: datetime) -> Ke
     Raises `Refused` if a word differs. The caller deletes the server's copy after the commit (`forget`).
     """
     permit(by, "round.take_share", round_.place_id, round_.path)
-    mine = _mine(by, keeper_queries.shares(round_.id))
-    require(mine.confirmed_at is None, rules.CONFIRMED)
+    own_share = _mine(by, keeper_queries.shares(round_.id))
+    require(own_share.confirmed_at is None, rules.CONFIRMED)
     require(round_.state == "frozen", rules.TAKE_LATER)
-    share = keeper_files.waiting(round_.code, mine.seat)
-    for at, word in zip(map(int, mine.asked.split()), typed, strict=True):
-        require(keeper_words.read_word(word, at) == share[at - 1], rules.WORDS_DIFFER, at=at)
-    mine.confirmed_at = now
-    journal.write_audit_entry(by, "round.confirm_share", round_.ref, now, seat=mine.seat)
-    return mine
+    share = keeper_files.waiting(round_.code, own_share.seat)
+    for position, word in zip(map(int, own_share.asked.split()), typed, strict=True):
+        require(
+            keeper_words.read_word(word, position) == share[position - 1], rules.WORDS_DIFFER, at=position
+        )
+    own_share.confirmed_at = now
+    journal.write_audit_entry(by, "round.confirm_share", round_.ref, now, seat=own_share.seat)
+    return own_share
 
 
 def _mine(by: Actor, shares: Sequence[KeyShare]) -> KeyShare:
@@ -137,13 +139,16 @@ def forget(round_: Round, seat: str) -> None:
 def give_up(by: Actor, round_: Round, now: datetime) -> None:
     """Destroy the server's copy of the round's key once all three shares are confirmed, and publish that."""
     permit(by, "round.run", round_.place_id, round_.path)
-    split, taken = keeper_queries.split_of(round_.id), _by_seat(round_)
-    require(split is not None and rules.whole([s for s in taken if s.confirmed_at]), rules.NOT_KEPT_YET)
+    split, shares = keeper_queries.split_of(round_.id), _by_seat(round_)
+    require(
+        split is not None and rules.whole([key_share for key_share in shares if key_share.confirmed_at]),
+        rules.NOT_KEPT_YET,
+    )
     assert split is not None
     keeper_files.give_up(round_.code)
     split.given_up_at = now
     journal.write_audit_entry(by, "round.give_up_key", round_.ref, now)
-    _disclose_keepers(round_, "round.keepers", KEPT, taken, now)
+    _disclose_keepers(round_, "round.keepers", KEPT, shares, now)
 
 
 # After closing
@@ -154,20 +159,27 @@ def give_back(by: Actor, round_: Round, typed: str, now: datetime) -> None:
     permit(by, "round.return_share", round_.place_id, round_.path)
     require(keeper_queries.has_keepers(round_), rules.NO_KEEPERS)
     shares = keeper_queries.shares(round_.id)
-    mine = [s for s in shares if by.id == s.person_id or by.holds(frozenset({s.seat}), round_.path)]
-    require(mine, rules.NOT_A_KEEPER)
+    own_shares = [
+        key_share
+        for key_share in shares
+        if by.id == key_share.person_id or by.holds(frozenset({key_share.seat}), round_.path)
+    ]
+    require(own_shares, rules.NOT_A_KEEPER)
     require(round_.state != "void" and round_.resolve_by == "residents", rules.NEVER_OPENED)
     require(round_.opened_at is None, rules.OPENED)
     require(round_.state in keeper_queries.AFTER and round_.sealed_root is not None, rules.RETURN_LATER)
     require(all(share.returned_by != by.id for share in shares), rules.RETURNED)
     share = keeper_words.read(typed)
-    found = next((s for s in mine if s.fingerprint == keeper_words.fingerprint(share)), None)
-    require(found is not None, rules.NOT_YOURS)
-    assert found is not None
-    require(found.returned_at is None, rules.RETURNED)
-    keeper_files.keep_returned(round_.code, found.seat, share)
-    found.returned_at, found.returned_by = now, by.id
-    journal.write_audit_entry(by, "round.return_share", round_.ref, now, seat=found.seat)
+    matching_share = next(
+        (key_share for key_share in own_shares if key_share.fingerprint == keeper_words.fingerprint(share)),
+        None,
+    )
+    require(matching_share is not None, rules.NOT_YOURS)
+    assert matching_share is not None
+    require(matching_share.returned_at is None, rules.RETURNED)
+    keeper_files.keep_returned(round_.code, matching_share.seat, share)
+    matching_share.returned_at, matching_share.returned_by = now, by.id
+    journal.write_audit_entry(by, "round.return_share", round_.ref, now, seat=matching_share.seat)
 
 
 def restore(by: Actor, round_: Round, now: datetime) -> None:
@@ -224,8 +236,8 @@ def remind_at(round_: Round) -> datetime:
 def remind(by: Actor, round_: Round, step: str, now: datetime) -> None:
     """Notify the trustees who have not yet completed `step` ("take" or "return")."""
     permit(by, "round.run", round_.place_id, round_.path)
-    for seat, people_ in _missing(round_, step, now).items():
-        keeper_letters.ask(people_, round_, seat, step, return_by(round_), now)
+    for seat, person_ids in _missing(round_, step, now).items():
+        keeper_letters.ask(person_ids, round_, seat, step, return_by(round_), now)
     journal.write_audit_entry(by, "round.remind_keepers", round_.ref, now, step=step)
 
 
@@ -233,13 +245,13 @@ def late(by: Actor, round_: Round, step: str, now: datetime) -> None:
     """Notify the trustees who are late with `step` ("take" or "return") and publish their seats."""
     permit(by, "round.run", round_.place_id, round_.path)
     missing = _missing(round_, step, now)
-    for seat, people_ in missing.items():
-        keeper_letters.ask(people_, round_, seat, step, return_by(round_), now)
+    for seat, person_ids in missing.items():
+        keeper_letters.ask(person_ids, round_, seat, step, return_by(round_), now)
     journal.write_audit_entry(by, "round.keepers_late", round_.ref, now, step=step, seats=sorted(missing))
-    lacking = len(missing) if step == "take" else keeper_words.NEEDED - (keeper_words.SHARES - len(missing))
-    machine: dict[str, Any] = {"keepers": [{"role": seat} for seat in missing], "step": step}
-    text = LATE_TAKING if step == "take" else LATE_RETURNING
-    disclose_step(round_, "round.keepers_late", text, now, machine, missing=max(1, lacking))
+    shortfall = len(missing) if step == "take" else keeper_words.NEEDED - (keeper_words.SHARES - len(missing))
+    facts: dict[str, Any] = {"keepers": [{"role": seat} for seat in missing], "step": step}
+    msgid = LATE_TAKING if step == "take" else LATE_RETURNING
+    disclose_step(round_, "round.keepers_late", msgid, now, facts, missing=max(1, shortfall))
 
 
 def _missing(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
@@ -247,10 +259,10 @@ def _missing(round_: Round, step: str, now: datetime) -> dict[str, list[int]]:
     people to remind.
     """
     shares = _standing(round_, now)
-    found: dict[str, list[int]] = {}
+    pending: dict[str, list[int]] = {}
     for seat in rules.SEATS:
         share = shares.get(seat)
         done = share and (share.confirmed_at if step == "take" else share.returned_at)
         if not done:
-            found[seat] = [share.person_id] if share else keeper_queries.able(round_, seat, now)
-    return found
+            pending[seat] = [share.person_id] if share else keeper_queries.able(round_, seat, now)
+    return pending

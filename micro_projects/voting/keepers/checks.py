@@ -40,17 +40,17 @@ def keepers() -> Iterator[Finding]:
                 SECRECY, f"round {round_.code}: its keepers have the key, yet the server has it too"
             )
         if split is not None and split.restored_at is not None:
-            back = [s for s in keeper_queries.shares(round_.id) if s.returned_at is not None]
-            if len({share.returned_by for share in back}) < 2:
+            returned = [share for share in keeper_queries.shares(round_.id) if share.returned_at is not None]
+            if len({share.returned_by for share in returned}) < 2:
                 yield Finding(
                     SECRECY, f"round {round_.code}: its key was made again from fewer than two shares"
                 )
-    early = (
+    returned_early = (
         select(KeyShare.seat, Round)
         .join(Round, Round.id == KeyShare.round_id)
         .where(KeyShare.returned_at < Round.closes_at)
     )
-    for seat, round_ in db.session.execute(early):
+    for seat, round_ in db.session.execute(returned_early):
         yield Finding(SECRECY, f"round {round_.code}: the share of {seat} was given back before closing")
 
 
@@ -59,11 +59,13 @@ def samples() -> Iterator[Finding]:
     contacted voters are not the first drawn.
     """
     for sample in db.session.scalars(select(MarkSample).order_by(MarkSample.id)):
-        places = notices.lot_places(sample.lot_id)
-        if {place.code: place.member_id for place in places} != sample_queries.fingerprints(sample.round_id):
+        entrants = notices.lot_places(sample.lot_id)
+        if {entrant.code: entrant.member_id for entrant in entrants} != sample_queries.fingerprints(
+            sample.round_id
+        ):
             yield Finding(SECRECY, f"mark sample {sample.id}: it was not drawn over the round's marks")
-        drawn = [place.member_id for place in places if place.rank is not None][: sample.size]
-        if [row.entry_id for row in sample_queries.asked(sample.id)] != drawn:
+        drawn_ids = [entrant.member_id for entrant in entrants if entrant.rank is not None][: sample.size]
+        if [row.entry_id for row in sample_queries.asked(sample.id)] != drawn_ids:
             yield Finding(SECRECY, f"mark sample {sample.id}: others are asked than were drawn")
 
 

@@ -76,16 +76,16 @@ def restore(code: str, seats: list[str], public_key: bytes) -> None:
         atomic_file.shred(round_keys.path(code, f"{seat}.{RETURNED}"))
 
 
-def _keep(code: str, seat: str, what: str, share: Share) -> None:
+def _keep(code: str, seat: str, suffix: str, share: Share) -> None:
     """Write a trustee's key share, as words, atomically to the round's file `<seat>.<what>`."""
     atomic_file.write_atomically(
-        round_keys.path(code, f"{seat}.{what}"), " ".join(keeper_words.words(share)).encode("ascii")
+        round_keys.path(code, f"{seat}.{suffix}"), " ".join(keeper_words.words(share)).encode("ascii")
     )
 
 
-def _read(code: str, seat: str, what: str) -> Share:
+def _read(code: str, seat: str, suffix: str) -> Share:
     """Read a trustee's key share from the round's file `<seat>.<what>`; raises `Refused` if it is gone."""
     try:
-        return keeper_words.read(round_keys.path(code, f"{seat}.{what}").read_text("ascii"))
+        return keeper_words.read(round_keys.path(code, f"{seat}.{suffix}").read_text("ascii"))
     except FileNotFoundError:
         raise Refused(GONE) from None

@@ -46,30 +46,35 @@ def restore(due: Due, now: datetime) -> None:
 
 def untaken(now: datetime) -> Iterator[Due]:
     """Yield the due reminders to take key shares: a day before opening, and a late notice at opening."""
-    waiting = keeper_queries.untaken()
-    done = done_keys(UNTAKEN) if waiting else frozenset()
-    for round_ in waiting:
+    rounds = keeper_queries.untaken()
+    finished_keys = done_keys(UNTAKEN) if rounds else frozenset()
+    for round_ in rounds:
         at = actions.remind_at(round_)
         yield from _due(
-            round_.id, {REMIND: at if now < round_.opens_at else None, LATE: round_.opens_at}, done, now
+            round_.id,
+            {REMIND: at if now < round_.opens_at else None, LATE: round_.opens_at},
+            finished_keys,
+            now,
         )
 
 
 def unreturned(now: datetime) -> Iterator[Due]:
     """Yield the due reminders to return key shares: at closing, and a late notice at the deadline."""
-    waiting = keeper_queries.unreturned()
-    if not waiting:
+    rounds = keeper_queries.unreturned()
+    if not rounds:
         return
-    done, working_days = done_keys(UNRETURNED), places.calendar()
-    for round_ in waiting:
-        late = actions.return_by(round_, working_days)
-        yield from _due(round_.id, {REMIND: round_.closes_at, LATE: late}, done, now)
+    finished_keys, working_days = done_keys(UNRETURNED), places.calendar()
+    for round_ in rounds:
+        deadline = actions.return_by(round_, working_days)
+        yield from _due(round_.id, {REMIND: round_.closes_at, LATE: deadline}, finished_keys, now)
 
 
-def _due(round_id: int, steps: dict[str, datetime | None], done: Set[str], now: datetime) -> Iterator[Due]:
-    """Yield a job for each of a round's steps that is due by `now` and not in `done`."""
+def _due(
+    round_id: int, steps: dict[str, datetime | None], finished_keys: Set[str], now: datetime
+) -> Iterator[Due]:
+    """Yield a job for each of a round's steps that is due by `now` and not in `finished_keys`."""
     for step, at in steps.items():
-        if at is not None and at <= now and f"{round_id}:{step}" not in done:
+        if at is not None and at <= now and f"{round_id}:{step}" not in finished_keys:
             yield Due(f"{round_id}:{step}", at)
 
 
@@ -98,8 +103,8 @@ def _ask(due: Due, round_: Round, step: str, now: datetime) -> None:
     """Remind key trustees to take or return their shares (`step`); if the job is the overdue one, also publish
     which seats are late.
     """
-    act = actions.late if due.key.endswith(LATE) else actions.remind
-    act(CLOCK_ACTOR, round_, step, now)
+    action = actions.late if due.key.endswith(LATE) else actions.remind
+    action(CLOCK_ACTOR, round_, step, now)
 
 
 JOBS = (

@@ -49,8 +49,8 @@ def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
     require(keeper_queries.has_keepers(round_), keeper_rules.NO_KEEPERS)
     seats = keeper_queries.seats(round_, now)
     shares = [seat.share for seat in seats if seat.share]
-    mine = next((s for s in shares if actor and s.person_id == actor.person_id), None)
-    confirming = mine is not None and mine.confirmed_at is None and round_.state == "frozen"
+    own_share = next((share for share in shares if actor and share.person_id == actor.person_id), None)
+    confirming = own_share is not None and own_share.confirmed_at is None and round_.state == "frozen"
     return Page(
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
@@ -59,9 +59,9 @@ def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
         confirmed=sum(share.confirmed_at is not None for share in shares),
         returned=len(_back(round_, shares)),
         return_by=keeper_actions.return_by(round_),
-        mine=mine,
-        may_take=_may_take(round_, actor, seats) if mine is None else [],
-        asked=[int(at) for at in mine.asked.split()] if mine and confirming else [],
+        mine=own_share,
+        may_take=_may_take(round_, actor, seats) if own_share is None else [],
+        asked=[int(position) for position in own_share.asked.split()] if own_share and confirming else [],
         may_return=_may_return(round_, actor, shares),
     )
 
@@ -69,10 +69,10 @@ def page(round_: Round, actor: Actor | None, now: datetime) -> Page:
 def _row(seat: Seat) -> dict[str, Any]:
     """Return the display row for a trustee seat: holder and when the share was taken, confirmed and returned."""
     share = seat.share
-    nobody = _("还没有人领取") if seat.holders else _("现在没有人担任这个角色")
+    placeholder = _("还没有人领取") if seat.holders else _("现在没有人担任这个角色")
     return {
         "seat": _(keeper_rules.SEATS[seat.seat]),
-        "name": seat.name or nobody,
+        "name": seat.name or placeholder,
         "vacant": not seat.name and not seat.holders,
         "taken": share.taken_at if share else None,
         "confirmed": share.confirmed_at if share else None,
@@ -84,17 +84,17 @@ def _may_take(round_: Round, actor: Actor | None, seats: list[Seat]) -> list[tup
     """Return (seat, label) for each free trustee seat whose key share the actor may take."""
     if actor is None or round_.state != "frozen":
         return []
-    free = [one.seat for one in seats if one.share is None]
-    return [(seat, _(keeper_rules.SEATS[seat])) for seat in _open_to(round_, actor, free)]
+    free_seats = [row.seat for row in seats if row.share is None]
+    return [(seat, _(keeper_rules.SEATS[seat])) for seat in _open_to(round_, actor, free_seats)]
 
 
-def _open_to(round_: Round, actor: Actor, free: Iterable[str]) -> list[str]:
-    """Return the `free` key trustee seats that the actor may take: they hold the role and have seen no other seat's
+def _open_to(round_: Round, actor: Actor, free_seats: Iterable[str]) -> list[str]:
+    """Return the `free_seats` key trustee seats that the actor may take: they hold the role and have seen no other seat's
     share.
     """
-    theirs = [seat for seat in free if actor.holds(frozenset({seat}), round_.path)]
-    seen = keeper_queries.seen_by(round_.id, actor.id) if theirs else set()
-    return [seat for seat in theirs if seen <= {seat}]
+    eligible = [seat for seat in free_seats if actor.holds(frozenset({seat}), round_.path)]
+    seen_seats = keeper_queries.seen_by(round_.id, actor.id) if eligible else set()
+    return [seat for seat in eligible if seen_seats <= {seat}]
 
 
 def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
@@ -102,22 +102,24 @@ def _back(round_: Round, shares: Sequence[KeyShare]) -> list[KeyShare]:
 
     If there are two and one's file was lost, omit it, so that the third trustee is asked.
     """
-    back = [share for share in shares if share.returned_at]
-    if len(back) != keeper_words.NEEDED:
-        return back
-    return [share for share in back if keeper_files.is_back(round_.code, share.seat)] or back
+    returned = [share for share in shares if share.returned_at]
+    if len(returned) != keeper_words.NEEDED:
+        return returned
+    return [share for share in returned if keeper_files.is_back(round_.code, share.seat)] or returned
 
 
 def _may_return(round_: Round, actor: Actor | None, shares: list[KeyShare]) -> bool:
     """Return whether the actor may return a key share: more are needed and they have not returned one yet."""
     if actor is None or round_.state not in keeper_queries.AFTER or round_.resolve_by != "residents":
         return False
-    theirs = [
-        s for s in shares if s.person_id == actor.person_id or actor.holds(frozenset({s.seat}), round_.path)
+    own_shares = [
+        share
+        for share in shares
+        if share.person_id == actor.person_id or actor.holds(frozenset({share.seat}), round_.path)
     ]
-    gave = any(share.returned_by == actor.person_id for share in shares)
-    needed = not keeper_rules.enough(_back(round_, shares))
-    return needed and not gave and any(s.returned_at is None for s in theirs)
+    has_returned = any(share.returned_by == actor.person_id for share in shares)
+    needs_more = not keeper_rules.enough(_back(round_, shares))
+    return needs_more and not has_returned and any(share.returned_at is None for share in own_shares)
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
@@ -127,8 +129,8 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """
     if not actor.roles & keeper_rules.ROLES:
         return []
-    waiting = keeper_queries.for_desk(actor)
-    items = (_item(actor, one, keeper_queries.standing(one, shares, now)) for one, shares in waiting)
+    rounds = keeper_queries.for_desk(actor)
+    items = (_item(actor, round_, keeper_queries.standing(round_, shares, now)) for round_, shares in rounds)
     return [item for item in items if item]
 
 
@@ -147,16 +149,16 @@ def of_former(actor: Actor, round_: Round) -> list[DeskItem]:
 def _item(actor: Actor, round_: Round, shares: list[KeyShare]) -> DeskItem | None:
     """Return the actor's task to take, confirm or return a key share for the round, or None."""
     args, facts = {"code": round_.code}, {"round": round_.code}
-    mine = next((s for s in shares if s.person_id == actor.person_id), None)
+    own_share = next((share for share in shares if share.person_id == actor.person_id), None)
     if round_.state != "frozen":
         if not _may_return(round_, actor, shares):
             return None
         until = keeper_actions.return_by(round_)
         return DeskItem(N_("交回%(round)s的开票钥匙份额"), "voting.key", args, until, facts)
-    if mine is not None and mine.confirmed_at is None:
+    if own_share is not None and own_share.confirmed_at is None:
         return DeskItem(N_("核对写下来的%(round)s开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
-    free = keeper_rules.ROLES - {share.seat for share in shares}
-    if mine is None and _open_to(round_, actor, free):
+    free_seats = keeper_rules.ROLES - {share.seat for share in shares}
+    if own_share is None and _open_to(round_, actor, free_seats):
         return DeskItem(N_("领取%(round)s的开票钥匙份额"), "voting.key", args, round_.opens_at, facts)
     return None
 
@@ -185,8 +187,11 @@ def words(round_: Round, seat: str, share: keeper_words.Share) -> Words:
 
 def numbered(share: keeper_words.Share) -> list[tuple[int, str, int]]:
     """Return (position, word, word-list number) for each word of a share, both counted from 1."""
-    spelled = keeper_words.words(share)
-    return [(at, word, n + 1) for at, (word, n) in enumerate(zip(spelled, share, strict=True), start=1)]
+    share_words = keeper_words.words(share)
+    return [
+        (position, word, word_index + 1)
+        for position, (word, word_index) in enumerate(zip(share_words, share, strict=True), start=1)
+    ]
 
 
 def panel(round_: Round, actor: Actor | None, now: datetime) -> Markup | None:

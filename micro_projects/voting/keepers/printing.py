@@ -27,9 +27,12 @@ WHEN_LOST = N_("这一份丢了，还有另外两份可以开票；三份里丢�
 
 def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
     """Build the one-page document of a key share: its words in three columns, with instructions."""
-    listed = keeper_pages.numbered(share)
-    down = -(-len(listed) // ACROSS)
-    rows = [[cell for part in listed[row::down] for cell in _cell(part)] for row in range(down)]
+    numbered_words = keeper_pages.numbered(share)
+    row_count = -(-len(numbered_words) // ACROSS)
+    rows = [
+        [cell for numbered_word in numbered_words[row::row_count] for cell in _cell(numbered_word)]
+        for row in range(row_count)
+    ]
     columns = [(_("序"), "text"), (_("词"), "text"), (_("数字"), "text")] * ACROSS
     closes = last_minute(get_closing_time(round_, now))
     office = queries.place_of(round_).name
@@ -52,7 +55,7 @@ def sheet(round_: Round, seat: str, share: Share, now: datetime) -> Document:
     )
 
 
-def _cell(part: tuple[int, str, int]) -> list[str]:
+def _cell(numbered_word: tuple[int, str, int]) -> list[str]:
     """Format one word of a printed key share as table cells: position, word and word number."""
-    at, word, number = part
-    return [f"{at}.", word, str(number)]
+    position, word, number = numbered_word
+    return [f"{position}.", word, str(number)]

@@ -46,10 +46,10 @@ def standing(round_: Round, taken: Sequence[KeyShare], now: datetime) -> list[Ke
     return _in_office(taken, people.holders(round_.path, now, tuple(SEATS)))
 
 
-def _in_office(taken: Sequence[KeyShare], holders: Sequence[people.Holder]) -> list[KeyShare]:
+def _in_office(key_shares: Sequence[KeyShare], holders: Sequence[people.Holder]) -> list[KeyShare]:
     """Return the key shares that count: those confirmed, or whose holder still has the seat's role."""
     offices = {(holder.person_id, holder.role) for holder in holders}
-    return [share for share in taken if share.confirmed_at or (share.person_id, share.seat) in offices]
+    return [share for share in key_shares if share.confirmed_at or (share.person_id, share.seat) in offices]
 
 
 def seen_by(round_id: int, person_id: int) -> set[str]:
@@ -75,16 +75,23 @@ class Seat(NamedTuple):
 def seats(round_: Round, now: datetime) -> list[Seat]:
     """Return the round's three trustee seats in order. Two queries."""
     query = select(KeyShare, Person.public_name).join(Person, Person.id == KeyShare.person_id)
-    taken = {row[0].seat: (row[0], row[1]) for row in db.session.execute(query.filter_by(round_id=round_.id))}
-    able: dict[str, list[str]] = {}
-    confirmed = sum(share.confirmed_at is not None for share, _name in taken.values())
+    taken_seats = {
+        row[0].seat: (row[0], row[1]) for row in db.session.execute(query.filter_by(round_id=round_.id))
+    }
+    eligible_names: dict[str, list[str]] = {}
+    confirmed = sum(share.confirmed_at is not None for share, _name in taken_seats.values())
     holders = people.holders(round_.path, now, tuple(SEATS)) if confirmed < SHARES else ()
     if round_.state == "frozen":
-        taken = {one.seat: taken[one.seat] for one in _in_office([row[0] for row in taken.values()], holders)}
+        taken_seats = {
+            valid_share.seat: taken_seats[valid_share.seat]
+            for valid_share in _in_office([row[0] for row in taken_seats.values()], holders)
+        }
     for holder in holders:
-        able.setdefault(holder.role, []).append(holder.name)
+        eligible_names.setdefault(holder.role, []).append(holder.name)
     return [
-        Seat(seat, *taken[seat], ()) if seat in taken else Seat(seat, None, "", tuple(able.get(seat, ())))
+        Seat(seat, *taken_seats[seat], ())
+        if seat in taken_seats
+        else Seat(seat, None, "", tuple(eligible_names.get(seat, ())))
         for seat in SEATS
     ]
 
@@ -185,14 +192,14 @@ def for_desk(actor: Actor) -> list[tuple[Round, list[KeyShare]]]:
         .where(*_kept("frozen", *AFTER), Round.opened_at.is_(None), Round.resolve_by == "residents")
         .order_by(Round.id)
     )
-    found: dict[int, tuple[Round, list[KeyShare]]] = {}
+    by_round: dict[int, tuple[Round, list[KeyShare]]] = {}
     for round_, share in db.session.execute(query):
-        taken = found.setdefault(round_.id, (round_, []))[1]
-        taken.extend(filter(None, [share]))
+        round_shares = by_round.setdefault(round_.id, (round_, []))[1]
+        round_shares.extend(filter(None, [share]))
     return [
         (round_, shares)
-        for round_, shares in found.values()
-        if actor.holds(ROLES, round_.path) or any(s.person_id == actor.person_id for s in shares)
+        for round_, shares in by_round.values()
+        if actor.holds(ROLES, round_.path) or any(share.person_id == actor.person_id for share in shares)
     ]
 
 
@@ -201,15 +208,15 @@ def to_vote_or_kept(actor: Actor, now: datetime) -> Sequence[Round]:
 
     One query.
     """
-    return db.session.scalars(*_to_vote_or_kept([one.entry_id for one in actor.rolls], actor.id, now)).all()
+    return db.session.scalars(*_to_vote_or_kept([roll.entry_id for roll in actor.rolls], actor.id, now)).all()
 
 
 @built_once
 def _to_vote_or_kept(entry_ids: Sequence[int], person_id: int, now: datetime) -> Select[Round]:
     """Build the query for rounds in which a person can vote or still has a key share to return."""
     to_vote = select_to_vote(entry_ids, now).with_only_columns(Round.id).order_by(None)
-    kept = select(Round.id).join(KeyShare, KeyShare.round_id == Round.id)
-    kept = kept.where(*_kept(*AFTER), Round.opened_at.is_(None))
-    kept = kept.where(KeyShare.person_id == person_id, KeyShare.returned_at.is_(None))
-    either = union(to_vote.correlate(None), kept.correlate(None))
-    return select(Round).where(Round.id.in_(either)).order_by(Round.closes_at)
+    with_share = select(Round.id).join(KeyShare, KeyShare.round_id == Round.id)
+    with_share = with_share.where(*_kept(*AFTER), Round.opened_at.is_(None))
+    with_share = with_share.where(KeyShare.person_id == person_id, KeyShare.returned_at.is_(None))
+    round_ids = union(to_vote.correlate(None), with_share.correlate(None))
+    return select(Round).where(Round.id.in_(round_ids)).order_by(Round.closes_at)

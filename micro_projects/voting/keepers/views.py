@@ -45,21 +45,21 @@ def key(code: str) -> Any:
 def _page(round_: Round, refused: Refused | None, **forms: Any) -> Any:
     """Render the key trustees' page for a round as an uncacheable response."""
     page = keeper_pages.page(round_, get_actor_or_none(), now())
-    shown = {"confirm_form": ConfirmForm(formdata=None), "return_form": ReturnForm(formdata=None)} | forms
+    all_forms = {"confirm_form": ConfirmForm(formdata=None), "return_form": ReturnForm(formdata=None)} | forms
     if page.asked:
-        for field, at in zip(
-            (shown["confirm_form"].first, shown["confirm_form"].second), page.asked, strict=True
+        for field, position in zip(
+            (all_forms["confirm_form"].first, all_forms["confirm_form"].second), page.asked, strict=True
         ):
-            field.label.text = _("第%(at)d个词", at=at)
-    made = render_template(
+            field.label.text = _("第%(at)d个词", at=position)
+    html = render_template(
         "voting/keeper.html",
         round=round_,
         page=page,
         closes=get_closing_time(round_, now()),
         refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
-        **shown,
+        **all_forms,
     )
-    return ballot_pages.build_uncached_response(made, refused.refusal.status if refused else 200)
+    return ballot_pages.build_uncached_response(html, refused.refusal.status if refused else 200)
 
 
 @bp.post("/rounds/<code>/key/<seat>")
@@ -85,9 +85,9 @@ def sheet(code: str, seat: str) -> Any:
     round_, by = queries.round_or_404(code), get_actor()
     with begin_write() as at:
         share = keeper_actions.take(by, round_, seat, at)
-    answer = documents.send_pdf(lambda: keeper_printing.sheet(round_, seat, share, at), f"{code}-key")
-    answer.headers.pop("ETag", None)
-    return ballot_pages.build_uncached_response(answer)
+    response = documents.send_pdf(lambda: keeper_printing.sheet(round_, seat, share, at), f"{code}-key")
+    response.headers.pop("ETag", None)
+    return ballot_pages.build_uncached_response(response)
 
 
 @bp.post("/rounds/<code>/key/confirm")
@@ -96,7 +96,7 @@ def confirm(code: str) -> Any:
     """Confirm with two typed words that a key share is written down, then delete it from the server."""
     round_, form, by = queries.round_or_404(code), ConfirmForm(), get_actor()
 
-    def confirmed(seat: str) -> str:
+    def finish_confirmation(seat: str) -> str:
         """Delete the server's copy of the confirmed key share and return the URL of the trustees' page."""
         keeper_actions.forget(round_, seat)
         return url_for("voting.key", code=code)
@@ -105,7 +105,7 @@ def confirm(code: str) -> Any:
         form,
         lambda at: keeper_actions.confirm(by, round_, (form.first.data, form.second.data), at).seat,
         lambda refused: _page(round_, refused, confirm_form=form),
-        confirmed,
+        finish_confirmation,
         within=begin_write,
     )
 

@@ -22,7 +22,7 @@ LENGTH = 33
 NEEDED, SHARES = 2, 3
 _PREFIX = 4
 """The prefix length that identifies a word in the list."""
-_BY_PREFIX = {word[:_PREFIX]: n for n, word in enumerate(WORDLIST)}
+_BY_PREFIX = {word[:_PREFIX]: index for index, word in enumerate(WORDLIST)}
 _SYMBOL_BITS = 10
 Share = tuple[int, ...]
 """A share as word-list indexes, from 0."""
@@ -63,13 +63,13 @@ def combine(shares: Sequence[Share]) -> bytes:
     """Restore the secret from two shares. Raises ValueError if they do not belong together."""
     try:
         return bytes(combine_mnemonics([" ".join(words(share)) for share in shares]))
-    except MnemonicError as wrong:
-        raise ValueError(str(wrong)) from wrong
+    except MnemonicError as error:
+        raise ValueError(str(error)) from error
 
 
 def words(share: Share) -> list[str]:
     """Return a share's words in order."""
-    return [WORDLIST[n] for n in share]
+    return [WORDLIST[index] for index in share]
 
 
 def fingerprint(share: Share) -> bytes:
@@ -82,13 +82,13 @@ def read(typed: str) -> Share:
 
     Raises `Refused`, naming the wrong word if it can be located.
     """
-    pieces = [piece for piece in re.split(r"[\s,.;，。；、]+", typed) if piece]
-    share = tuple(read_word(piece, at) for at, piece in enumerate(pieces, start=1))
+    tokens = [token for token in re.split(r"[\s,.;，。；、]+", typed) if token]
+    share = tuple(read_word(token, position) for position, token in enumerate(tokens, start=1))
     require(len(share) == LENGTH, TOO_FEW_WORDS, length=LENGTH, typed=len(share))
-    rest = _syndrome(share)
-    if rest:
-        places = [at for at in range(LENGTH) if _may_be(rest, at)]
-        raise Refused(ONE_WRONG, at=places[0] + 1) if len(places) == 1 else Refused(SOME_WRONG)
+    syndrome = _syndrome(share)
+    if syndrome:
+        suspects = [position for position in range(LENGTH) if _may_be(syndrome, position)]
+        raise Refused(ONE_WRONG, at=suspects[0] + 1) if len(suspects) == 1 else Refused(SOME_WRONG)
     return share
 
 
@@ -97,12 +97,12 @@ def read_word(typed: str, at: int) -> int:
 
     Raises `Refused`, naming position `at`, if it is not in the list.
     """
-    plain = normalize("NFKC", typed).strip().lower()
-    if plain.isascii() and plain.isdigit() and 1 <= int(plain[:5]) <= len(WORDLIST):
-        return int(plain) - 1
-    number: int | None = WORD_INDEX_MAP.get(plain)
-    if number is None and len(plain) == _PREFIX:
-        number = _BY_PREFIX.get(plain)
+    normalized = normalize("NFKC", typed).strip().lower()
+    if normalized.isascii() and normalized.isdigit() and 1 <= int(normalized[:5]) <= len(WORDLIST):
+        return int(normalized) - 1
+    number: int | None = WORD_INDEX_MAP.get(normalized)
+    if number is None and len(normalized) == _PREFIX:
+        number = _BY_PREFIX.get(normalized)
     if number is None:
         raise Refused(NOT_A_WORD, at=at, typed=typed[:20])
     return number
@@ -113,9 +113,9 @@ def read_word(typed: str, at: int) -> int:
 
 def _syndrome(share: Share) -> int:
     """Return the XOR of the share's computed and stored checksums; 0 if it is valid."""
-    data, kept = share[:-CHECKSUM_LENGTH_WORDS], share[-CHECKSUM_LENGTH_WORDS:]
-    made: list[int] = rs1024.create_checksum(data, CUSTOMIZATION_STRING_EXTENDABLE)
-    return _joined(made) ^ _joined(kept)
+    data, stored = share[:-CHECKSUM_LENGTH_WORDS], share[-CHECKSUM_LENGTH_WORDS:]
+    computed: list[int] = rs1024.create_checksum(data, CUSTOMIZATION_STRING_EXTENDABLE)
+    return _joined(computed) ^ _joined(stored)
 
 
 def _joined(symbols: Sequence[int]) -> int:
@@ -126,20 +126,20 @@ def _joined(symbols: Sequence[int]) -> int:
     return value
 
 
-def _may_be(rest: int, at: int) -> bool:
-    """Return whether a single wrong word at index `at` of a typed key share could produce the checksum difference
-    `rest`.
+def _may_be(syndrome: int, position: int) -> bool:
+    """Return whether a single wrong word at index `position` of a typed key share could produce the checksum difference
+    `syndrome`.
     """
-    none = _syndrome((0,) * LENGTH)
+    zero_syndrome = _syndrome((0,) * LENGTH)
     basis: list[int] = []
     for bit in range(_SYMBOL_BITS):
-        one = tuple(1 << bit if n == at else 0 for n in range(LENGTH))
-        basis.append(_reduced(_syndrome(one) ^ none, basis))
-    return _reduced(rest, basis) == 0
+        vector = tuple(1 << bit if index == position else 0 for index in range(LENGTH))
+        basis.append(_reduced(_syndrome(vector) ^ zero_syndrome, basis))
+    return _reduced(syndrome, basis) == 0
 
 
 def _reduced(value: int, basis: Sequence[int]) -> int:
     """Reduce `value` by an XOR basis; the result is 0 if it lies in the basis's span."""
-    for one in basis:
-        value = min(value, value ^ one)
+    for vector in basis:
+        value = min(value, value ^ vector)
     return value

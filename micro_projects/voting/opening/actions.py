@@ -90,7 +90,9 @@ def ready(round_: Round, sealed: Sequence[Content] | None = None) -> Opened:
     rows = list(opened(round_) if sealed is None else sealed)
     count, invalid = len(rows), round_.invalid
     if "paper" in round_.channels.split():
-        rows += [paper_marks.veiled(one, round_.receipts) for one in paper_queries.contents(round_.id)]
+        rows += [
+            paper_marks.veiled(content, round_.receipts) for content in paper_queries.contents(round_.id)
+        ]
         invalid = paper_queries.entered(round_.id).invalid
     return Opened(count, invalid, records(rows))
 
@@ -104,12 +106,12 @@ def unseal(by: Actor, round_: Round, now: datetime, rows: Opened | Sequence[Cont
     """
     permit(by, "round.run", round_.place_id, round_.path)
     require(round_.state == "reconciled" and round_.sealed_root is not None, rules.NOT_COUNTED)
-    found = rows if isinstance(rows, Opened) else ready(round_, rows)
-    require(round_.ballots is None and found.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
-    _put(round_.id, found.records)
-    round_.invalid, round_.ballots = found.invalid, len(found.records)
-    journal.write_audit_entry(by, "round.unseal", round_.ref, now, ballots=len(found.records))
-    if found.sealed <= AT_ONCE:
+    decrypted = rows if isinstance(rows, Opened) else ready(round_, rows)
+    require(round_.ballots is None and decrypted.sealed == queries.sealed_count(round_.id), rules.NOT_COUNTED)
+    _put(round_.id, decrypted.records)
+    round_.invalid, round_.ballots = decrypted.invalid, len(decrypted.records)
+    journal.write_audit_entry(by, "round.unseal", round_.ref, now, ballots=len(decrypted.records))
+    if decrypted.sealed <= AT_ONCE:
         finish_opening(by, round_, now)
 
 
@@ -119,12 +121,12 @@ def drop_some(round_: Round) -> bool:
     Nothing is deleted if they are still needed or at most one batch remains.
     """
     unneeded = round_.ballots is not None or round_.state == "void" or round_.resolve_by == "council"
-    here = SealedBallot.round_id == round_.id
-    query = select(SealedBallot.entry_id).where(here).order_by(SealedBallot.entry_id)
-    stays = db.session.scalar(query.offset(AT_ONCE).limit(1)) if unneeded else None
-    if stays is not None:
-        db.session.execute(delete(SealedBallot).where(here, SealedBallot.entry_id < stays))
-    return stays is not None
+    in_round = SealedBallot.round_id == round_.id
+    query = select(SealedBallot.entry_id).where(in_round).order_by(SealedBallot.entry_id)
+    first_kept_id = db.session.scalar(query.offset(AT_ONCE).limit(1)) if unneeded else None
+    if first_kept_id is not None:
+        db.session.execute(delete(SealedBallot).where(in_round, SealedBallot.entry_id < first_kept_id))
+    return first_kept_id is not None
 
 
 def finish_opening(by: Actor, round_: Round, now: datetime) -> None:
@@ -148,10 +150,10 @@ def keep_records(round_: Round, ballots: Iterable[Content]) -> None:
     _put(round_.id, records(ballots))
 
 
-def _put(round_id: int, made: Sequence[Record]) -> None:
+def _put(round_id: int, rows: Sequence[Record]) -> None:
     """Bulk-insert a round's cast vote records."""
     db.session.flush()
-    bulk.insert_rows(CastVoteRecord, "round_id id content", [(round_id, *one) for one in made])
+    bulk.insert_rows(CastVoteRecord, "round_id id content", [(round_id, *row) for row in rows])
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,10 +170,10 @@ def found(round_: Round) -> Found:
     """Count the round's records and explain the result. Records are immutable, so no lock is needed."""
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
     assert round_.opened_at is not None
-    counted, opened_at, votes = count_queries.counted(round_), round_.opened_at, recounted(round_)
+    result, opened_at, votes = count_queries.counted(round_), round_.opened_at, recounted(round_)
     with progress.of(round_.code) as report:
-        explanations = {} if counted.needs_lot else explain(counted, report, pause)
-    return Found(counted, explanations, opened_at, votes)
+        explanations = {} if result.needs_lot else explain(result, report, pause)
+    return Found(result, explanations, opened_at, votes)
 
 
 def count_round(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
@@ -190,24 +192,24 @@ def lot_drawn(round_: Round, by: Actor, now: datetime) -> None:
 
     Other rounds are left to the scheduler.
     """
-    quick = (round_.ballots or 0) <= COUNTED_AT_ONCE and round_.rule.startswith("greedy")
-    if round_.state == "reconciled" and quick:
+    is_small = (round_.ballots or 0) <= COUNTED_AT_ONCE and round_.rule.startswith("greedy")
+    if round_.state == "reconciled" and is_small:
         _count(by, round_, now)
 
 
-def _holds(ahead: Found, round_: Round) -> bool:
+def _holds(prepared: Found, round_: Round) -> bool:
     """Return whether a precomputed count is still valid: same opening of the ballots and same tie-breaking."""
     ties = count_queries.ties_of(round_, queries.projects(round_.id))
-    return ahead.opened_at == round_.opened_at and ahead.counted.standing.ties == ties
+    return prepared.opened_at == round_.opened_at and prepared.counted.standing.ties == ties
 
 
-def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) -> None:
+def _count(by: Actor, round_: Round, now: datetime, prepared: Found | None = None) -> None:
     """Count the round, store and publish the result and update its proposals.
 
-    If a tie needs a random draw, prepare the draw instead. `ahead` is a precomputed count, used if still valid.
+    If a tie needs a random draw, prepare the draw instead. `prepared` is a precomputed count, used if still valid.
     """
     require(round_.state == "reconciled" and round_.opened_at is not None, rules.NOT_COUNTED)
-    result = ahead if ahead is not None and _holds(ahead, round_) else found(round_)
+    result = prepared if prepared is not None and _holds(prepared, round_) else found(round_)
     counted = result.counted
     if counted.needs_lot:
         _prepare_lot(by, round_, now)
@@ -223,7 +225,9 @@ def _count(by: Actor, round_: Round, now: datetime, ahead: Found | None = None) 
     with followers_of(funded), batch_notifications():
         proposals = queries.proposals_of(round_.id)
         for wins in (True, False):
-            _resolve(by, [one for one in proposals if funded[one.id] == wins], wins, round_, now)
+            _resolve(
+                by, [proposal for proposal in proposals if funded[proposal.id] == wins], wins, round_, now
+            )
         # Otherwise notify only once the difference is proven harmless.
         if not differing(reconcile_queries.account(round_.id)):
             notifications.counted(proposals, round_, now)
@@ -245,7 +249,7 @@ def keep_result(
 ) -> Sequence[RoundProject]:
     """Store each project's tally, allocation and explanation, and the threshold used; return the projects."""
     lines = queries.projects(round_.id)
-    places_ = {code: n for n, code in enumerate(counted.order, start=1)}
+    ranks = {code: rank for rank, code in enumerate(counted.order, start=1)}
     for line in lines:
         db.session.add_all(
             [
@@ -254,25 +258,25 @@ def keep_result(
                 ),
                 Allocation(
                     project_id=line.id,
-                    place=places_[line.code],
+                    place=ranks[line.code],
                     funded=line.code in counted.winners,
                     explanation=explaining.kept(explanations[line.code]),
                 ),
             ]
         )
-    least = counted.allocation.threshold
-    round_.least = None if least is None else str(least)
+    threshold = counted.allocation.threshold
+    round_.least = None if threshold is None else str(threshold)
     db.session.flush()
     return lines
 
 
 def recounted(round_: Round) -> Mapping[str, int]:
     """Count each project's votes directly from the records, without the counting package. Needs no lock."""
-    plain: Counter[str] = Counter()
+    votes: Counter[str] = Counter()
     for content, times in queries.contents(round_.id):
         for code in record_content.ballot(content).projects:
-            plain[code] += times
-    return plain
+            votes[code] += times
+    return votes
 
 
 def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
@@ -280,26 +284,26 @@ def check(round_: Round, ahead: Mapping[str, int] | None = None) -> None:
 
     `ahead` is a precomputed recount.
     """
-    plain = recounted(round_) if ahead is None else ahead
+    votes = recounted(round_) if ahead is None else ahead
     for line in queries.result(round_.id):
-        if line.tally is None or line.tally.votes != plain.get(line.project.code, 0):
+        if line.tally is None or line.tally.votes != votes.get(line.project.code, 0):
             raise RuntimeError(f"{round_.code}: the tally of {line.project.code} is not its records")
 
 
 def resolve(by: Actor, proposal_id: int, funded: bool, round_: Round, now: datetime) -> None:
     """Mark one proposal as selected or not funded and notify its author (P11)."""
     proposal = db.session.get_one(Proposal, proposal_id)
-    who = who_decides(proposal, now)
-    _resolve(by, [proposal], funded, round_, now, **who)
-    notifications.resolved(proposal, round_, now, **who)
+    decider = who_decides(proposal, now)
+    _resolve(by, [proposal], funded, round_, now, **decider)
+    notifications.resolved(proposal, round_, now, **decider)
 
 
 def _resolve(
-    by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime, **who: Any
+    by: Actor, proposals: Sequence[Proposal], funded: bool, round_: Round, now: datetime, **decider: Any
 ) -> None:
     """Mark the proposals as selected or as not funded in this round."""
     act = "select" if funded else "not_fund"
-    take_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code, **who)
+    take_all(proposals, act, by=by, at=now, holder=rules.COUNT, round=round_.code, **decider)
 
 
 def as_disclosed(counted: Count, *, in_points: bool = False) -> dict[str, Any]:
@@ -320,10 +324,10 @@ def _prepare_lot(by: Actor, round_: Round, now: datetime) -> Lot:
     lines = queries.projects(round_.id)
     by_id = {line.id: line.code for line in lines}
     due = rules.number_due(now, places.calendar().zone)
-    lot = lots.prepare(by, "tie", round_.subject, list(by_id), round_.number_source, due, now)
-    named = {place.code: by_id[place.member_id] for place in count_queries.lot_places(lot.id)}
-    disclose_step(round_, "round.tie", TIE, now, lot=lot.code, codes=named)
-    return lot
+    draw = lots.prepare(by, "tie", round_.subject, list(by_id), round_.number_source, due, now)
+    draw_codes = {entrant.code: by_id[entrant.member_id] for entrant in count_queries.lot_places(draw.id)}
+    disclose_step(round_, "round.tie", TIE, now, lot=draw.code, codes=draw_codes)
+    return draw
 
 
 def destroy_key(by: Actor, round_: Round, now: datetime, ahead: Mapping[str, int] | None = None) -> None:

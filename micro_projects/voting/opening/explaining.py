@@ -52,9 +52,9 @@ def _text(value: Number) -> int | str:
 
 def _made(value: dict[str, Any]) -> dict[str, Any]:
     """Convert a parsed JSON object's lists back to tuples and its fraction strings to exact numbers."""
-    found: dict[str, Any] = {}
+    restored: dict[str, Any] = {}
     for name, item in value.items():
         if name in _FIGURES and isinstance(item, str):
             item = figure(item)
-        found[name] = tuple(item) if isinstance(item, list) else item
-    return found
+        restored[name] = tuple(item) if isinstance(item, list) else item
+    return restored

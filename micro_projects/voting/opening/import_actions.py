@@ -95,8 +95,8 @@ def ahead(counted: FileCount, report: Report = lambda done, of: None) -> Ahead:
         _basis_points(rule),
         _step(rule).fen,
     )
-    found = count(data, terms, Ties(_tie_rule(counted)))
-    return Ahead(found, explain(found, report))
+    result = count(data, terms, Ties(_tie_rule(counted)))
+    return Ahead(result, explain(result, report))
 
 
 def begin(place: Place, counted: FileCount, now: datetime) -> Round:
@@ -128,16 +128,16 @@ def show(by: Actor, round_: Round, counted: FileCount, now: datetime) -> None:
     )
 
 
-def _round(place: Place, counted: FileCount, now: datetime) -> Round:
+def _round(place: Place, file_count: FileCount, now: datetime) -> Round:
     """Build the `Round` row for an imported file, with the file's digest as its frozen hash."""
     number = queries.next_number(place.id, None)
     subject = journal.new_subject("round", f"{place.code}-I{number}", place.id, place.path)
-    meta = dict(counted.file.meta)
+    meta = dict(file_count.file.meta)
     opens, closes = _dates(dates_of(meta))
-    frozen: dict[str, Any] = {"digest": counted.file.digest, "meta": meta, "round": subject.code}
-    if counted.file.borda_top is not None:
-        frozen["borda_top"] = counted.file.borda_top
-    rule = counted.count.rule
+    frozen: dict[str, Any] = {"digest": file_count.file.digest, "meta": meta, "round": subject.code}
+    if file_count.file.borda_top is not None:
+        frozen["borda_top"] = file_count.file.borda_top
+    rule = file_count.count.rule
     return Round(
         id=subject.id,
         subject=subject,
@@ -147,16 +147,16 @@ def _round(place: Place, counted: FileCount, now: datetime) -> Round:
         imported=True,
         title=text.clean_line(meta.get("description", "")) or subject.code,
         currency=meta.get("currency") or "CNY",
-        form=_form(counted),
-        most=_most(meta, len(counted.file.published)),
+        form=_form(file_count),
+        most=_most(meta, len(file_count.file.published)),
         points=0,
         rule=rule.name,
         least=_text(rule.min_score),
         overshoot=_basis_points(rule),
         add_step=_step(rule),
-        tie_rule=_tie_rule(counted),
+        tie_rule=_tie_rule(file_count),
         number_source="",
-        budget=_money(counted.file.budget),
+        budget=_money(file_count.file.budget),
         unit="resident",
         channels="web",
         roll_size=0,
@@ -169,21 +169,25 @@ def _round(place: Place, counted: FileCount, now: datetime) -> Round:
         opens_at=opens,
         closes_at=closes,
         resolve_by="residents",
-        frozen_hash=bytes.fromhex(counted.file.digest),
+        frozen_hash=bytes.fromhex(file_count.file.digest),
         frozen_json=json.dumps(frozen, ensure_ascii=False, sort_keys=True),
         ballot_size=0,
-        ballots=counted.count.data.cast,
+        ballots=file_count.count.data.cast,
         invalid=0,
         opened_at=now,
     )
 
 
-def _form(counted: FileCount) -> str:
+def _form(file_count: FileCount) -> str:
     """Return the file's ballot form: ``budgeted`` if approval ballots are limited only by the whole budget."""
-    file = counted.file
+    file = file_count.file
     limit = file.meta.get("max_sum_cost", "")
-    same = re.fullmatch(r"\d{1,15}(\.\d{1,2})?", limit) and Fraction(limit) == file.budget
-    return "budgeted" if file.form == "approval" and same and "max_length" not in file.meta else file.form
+    limit_is_budget = re.fullmatch(r"\d{1,15}(\.\d{1,2})?", limit) and Fraction(limit) == file.budget
+    return (
+        "budgeted"
+        if file.form == "approval" and limit_is_budget and "max_length" not in file.meta
+        else file.form
+    )
 
 
 def _basis_points(rule: Rule) -> int:
@@ -194,8 +198,8 @@ def _basis_points(rule: Rule) -> int:
     """
     points = rule.overshoot * 10_000
     require(points.denominator == 1, rules.NOT_OUR_TERMS, what="overshoot")
-    ours = not rule.name.startswith("mes_add1") or rule.whole == 1
-    require(ours, rules.NOT_OUR_TERMS, what="whole")
+    is_supported = not rule.name.startswith("mes_add1") or rule.whole == 1
+    require(is_supported, rules.NOT_OUR_TERMS, what="whole")
     return points.numerator
 
 
@@ -211,32 +215,34 @@ def _title(row: Published) -> str:
     return row.project.name or row.project.id
 
 
-def _tie_rule(counted: FileCount) -> TieRule:
+def _tie_rule(file_count: FileCount) -> TieRule:
     """Return the tie-breaking rule to store for an imported round; a random draw becomes ``file``, because its
     projects are stored in drawn order.
     """
-    rule = counted.count.standing.ties.rule
+    rule = file_count.count.standing.ties.rule
     return "file" if rule == "lot" else rule
 
 
-def _in_order(counted: FileCount) -> list[Published]:
+def _in_order(file_count: FileCount) -> list[Published]:
     """Return the file's projects in file order or, if ties were drawn at random, by cost and then draw order."""
-    ties, published = counted.count.standing.ties, list(counted.file.published)
+    ties, published = file_count.count.standing.ties, list(file_count.file.published)
     if ties.rule == "lot":
         published.sort(key=lambda row: ties.key(row.project, row.project.cost, 0, 0))
     return published
 
 
-def _groups(counted: FileCount) -> dict[str, str]:
+def _groups(file_count: FileCount) -> dict[str, str]:
     """Map each project to its exclusive group. Raises `Refused` if one is in several, which a round cannot store."""
-    found = counted.count.rule.groups()
-    require(all(len(groups) == 1 for groups in found.values()), rules.NOT_OUR_TERMS, what="exclusive")
-    return {project: groups[0] for project, groups in found.items()}
+    groups_by_project = file_count.count.rule.groups()
+    require(
+        all(len(groups) == 1 for groups in groups_by_project.values()), rules.NOT_OUR_TERMS, what="exclusive"
+    )
+    return {project: groups[0] for project, groups in groups_by_project.items()}
 
 
-def _list(round_: Round, counted: FileCount) -> None:
+def _list(round_: Round, file_count: FileCount) -> None:
     """Store the imported round's projects with their official outcomes."""
-    groups = _groups(counted)
+    groups = _groups(file_count)
     db.session.add_all(
         RoundProject(
             round_id=round_.id,
@@ -245,12 +251,12 @@ def _list(round_: Round, counted: FileCount) -> None:
             title=_title(row),
             text_hash=None,
             cost=_money(row.project.cost),
-            place=at,
+            place=position,
             exclusive_group=groups.get(row.project.id, ""),
             withdrawn=row.project.withdrawn,
             official=row.selected,
         )
-        for at, row in enumerate(_in_order(counted), start=1)
+        for position, row in enumerate(_in_order(file_count), start=1)
     )
     db.session.flush()
 
@@ -285,11 +291,11 @@ def _dates(meta: dict[str, str]) -> tuple[datetime, datetime]:
     return midnight(first, ZONE).astimezone(UTC), midnight(last, ZONE, 1).astimezone(UTC)
 
 
-def _day(written: str, *, last: bool) -> date:
+def _day(date_text: str, *, last: bool) -> date:
     """Parse a Pabulib date. A bare year becomes its first day, or its last if `last`; unrecognised text becomes
     1970-01-01.
     """
-    match = _DAY.fullmatch(written)
+    match = _DAY.fullmatch(date_text)
     if match is None:
         return date(1970, 1, 1)
     day, month, year = match.groups()

@@ -39,52 +39,52 @@ def bring_in(
 
     `report` receives (ballots stored, total).
     """
-    key = _begun(by, place, counted)
-    missing = _missing(key, counted)
-    every = counted.count.data.cast
-    done = every - len(missing)
+    round_id = _begun(by, place, counted)
+    missing = _missing(round_id, counted)
+    total = counted.count.data.cast
+    done = total - len(missing)
     for start in range(0, len(missing), LOT):
-        lot = missing[start : start + LOT]
+        batch = missing[start : start + LOT]
         with begin_write():
-            count_actions.keep_records(queries.by_id(key), lot)
-        done += len(lot)
-        report(done, every)
+            count_actions.keep_records(queries.by_id(round_id), batch)
+        done += len(batch)
+        report(done, total)
     with begin_write():
-        if not _has_result(key):
-            count_actions.keep_result(queries.by_id(key), found.counted, found.explanations)
-    count_actions.check(queries.by_id(key))  # Records and tallies are immutable, so no lock is needed.
+        if not _has_result(round_id):
+            count_actions.keep_result(queries.by_id(round_id), found.counted, found.explanations)
+    count_actions.check(queries.by_id(round_id))  # Records and tallies are immutable, so no lock is needed.
     with begin_write() as now:
-        round_ = queries.by_id(key)
+        round_ = queries.by_id(round_id)
         import_actions.show(by, round_, counted, now)
     return round_
 
 
-def _begun(by: Actor, place: Place, counted: FileCount) -> int:
+def _begun(by: Actor, place: Place, file_count: FileCount) -> int:
     """Return the id of this file's unfinished import, or create the round without ballots and return its id."""
     with begin_write() as now:
         permit(by, "round.import", place.id, place.path)
-        there = queries.half_imported(place.id, bytes.fromhex(counted.file.digest))
-        return there.id if there else import_actions.begin(place, counted, now).id
+        unfinished = queries.half_imported(place.id, bytes.fromhex(file_count.file.digest))
+        return unfinished.id if unfinished else import_actions.begin(place, file_count, now).id
 
 
-def _missing(key: int, counted: FileCount) -> Sequence[Content]:
-    """Return the file's ballots that are not yet stored for round `key`, shuffled."""
-    query = select(CastVoteRecord.content, func.count()).where(CastVoteRecord.round_id == key)
-    there: Counter[str] = Counter()
+def _missing(round_id: int, file_count: FileCount) -> Sequence[Content]:
+    """Return the file's ballots that are not yet stored for round `round_id`, shuffled."""
+    query = select(CastVoteRecord.content, func.count()).where(CastVoteRecord.round_id == round_id)
+    stored_counts: Counter[str] = Counter()
     for stored_content, count in db.session.execute(query.group_by(CastVoteRecord.content)):
-        there[stored_content] = count
-    found: list[Content] = []
-    for ballot, times in counted.file.ballots:
+        stored_counts[stored_content] = count
+    missing: list[Content] = []
+    for ballot, times in file_count.file.ballots:
         content = Content(ballot)
-        stored = min(times, there[record_content.record(content)]) if there else 0
+        stored = min(times, stored_counts[record_content.record(content)]) if stored_counts else 0
         if stored:
-            there[record_content.record(content)] -= stored
-        found += [content] * (times - stored)
-    random.SystemRandom().shuffle(found)
-    return found
+            stored_counts[record_content.record(content)] -= stored
+        missing += [content] * (times - stored)
+    random.SystemRandom().shuffle(missing)
+    return missing
 
 
-def _has_result(key: int) -> bool:
-    """Return whether the round with id `key` already has a stored tally."""
-    lines = [line.id for line in islice(queries.projects(key), 1)]
-    return db.session.scalar(select(Tally.project_id).where(Tally.project_id.in_(lines))) is not None
+def _has_result(round_id: int) -> bool:
+    """Return whether the round with id `round_id` already has a stored tally."""
+    project_ids = [line.id for line in islice(queries.projects(round_id), 1)]
+    return db.session.scalar(select(Tally.project_id).where(Tally.project_id.in_(project_ids))) is not None

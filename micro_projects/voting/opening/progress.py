@@ -20,7 +20,7 @@ def of(code: str) -> Iterator[Report]:
     """
     file = _file(code)
 
-    def report(done: int, many: int) -> None:
+    def report_progress(done: int, many: int) -> None:
         """Write how many of the round's projects have been explained to its progress file, then let other scheduled
         jobs run.
         """
@@ -29,7 +29,7 @@ def of(code: str) -> Iterator[Report]:
         pause()
 
     try:
-        yield report
+        yield report_progress
     finally:
         file.unlink(missing_ok=True)
 
@@ -37,10 +37,10 @@ def of(code: str) -> Iterator[Report]:
 def read(code: str) -> tuple[int, int] | None:
     """Return (projects explained, total) for the round, or None if no explanation is in progress."""
     try:
-        done, many = map(int, _file(code).read_text(encoding="utf-8").split())
+        done, total = map(int, _file(code).read_text(encoding="utf-8").split())
     except (OSError, ValueError):  # The file is missing or being written.
         return None
-    return done, many
+    return done, total
 
 
 def _file(code: str) -> Path:

@@ -40,7 +40,11 @@ def uncounted() -> list[tuple[int, datetime]]:
         .where(or_(Lot.id.is_(None), Lot.drawn_at.is_not(None)))
         .order_by(Round.id)
     )
-    return [(key, drawn or opened) for key, opened, drawn in db.session.execute(query) if opened]
+    return [
+        (round_id, drawn_at or opened_at)
+        for round_id, opened_at, drawn_at in db.session.execute(query)
+        if opened_at
+    ]
 
 
 def counted(round_: Round) -> Count:
@@ -55,9 +59,11 @@ def could_change(round_: Round, missing: int, surplus: int) -> Verdict:
     """
     data, rule, ties = what_is_counted(round_)
     ties = replace(ties, joint=round_.state != "adopted")
-    allowed = Allowed(round_.most, round_.points, round_.form == "budgeted")
-    least = partial(_frozen_least, round_)  # The threshold depends on the number of ballots.
-    return judge(data, rule, ties, allowed, missing=missing, surplus=surplus, least=least, between=pause)
+    limits = Allowed(round_.most, round_.points, round_.form == "budgeted")
+    min_score_for = partial(_frozen_least, round_)  # The threshold depends on the number of ballots.
+    return judge(
+        data, rule, ties, limits, missing=missing, surplus=surplus, least=min_score_for, between=pause
+    )
 
 
 def what_is_counted(round_: Round) -> tuple[RoundData, Rule, Ties]:
@@ -82,8 +88,8 @@ def _borda_top(round_: Round) -> int | None:
     """
     if not round_.imported or round_.form != "ranked":
         return frozen_terms.borda_top(round_.form, round_.most)
-    found: int | None = json.loads(round_.frozen_json).get("borda_top")
-    return found
+    top: int | None = json.loads(round_.frozen_json).get("borda_top")
+    return top
 
 
 def rule_of(round_: Round, lines: Sequence[RoundProject], ballots: int) -> Rule:
@@ -108,11 +114,11 @@ def _frozen_least(round_: Round, ballots: int) -> Number | None:
 
 def ties_of(round_: Round, lines: Sequence[RoundProject]) -> Ties:
     """Return the round's tie-breaking rule, including the drawn order once the random draw has been held."""
-    lot = queries.tie_lot(round_.id) if round_.tie_rule == "lot" else None
-    if lot is None or lot.drawn_at is None:
+    draw = queries.tie_lot(round_.id) if round_.tie_rule == "lot" else None
+    if draw is None or draw.drawn_at is None:
         return Ties(_TIES[round_.tie_rule])
     by_id = {line.id: line.code for line in lines}
-    return Ties("lot", {by_id[place.member_id]: place.rank or 0 for place in lot_places(lot.id)})
+    return Ties("lot", {by_id[entrant.member_id]: entrant.rank or 0 for entrant in lot_places(draw.id)})
 
 
 def lot_places(lot_id: int) -> Sequence[LotPlace]:

@@ -58,7 +58,7 @@ def of(round_: Round) -> Recount:
     Raises `Refused` if no residents' ballots have been counted.
     """
     require(round_.state in rules.COUNTED and round_.ballots is not None, rules.NOT_COUNTED)
-    counted, lines = count_queries.counted(round_), queries.result(round_.id)
+    result, lines = count_queries.counted(round_), queries.result(round_.id)
     rows = tuple(
         Row(
             code=line.project.code,
@@ -67,11 +67,11 @@ def of(round_: Round) -> Recount:
             votes=line.tally.votes if line.tally else 0,
             score=line.tally.score if line.tally else "",
             funded=bool(line.allocation and line.allocation.funded),
-            votes_again=counted.votes[line.project.code],
-            score_again=str(counted.scores[line.project.code]),
-            funded_again=line.project.code in counted.winners,
+            votes_again=result.votes[line.project.code],
+            score_again=str(result.scores[line.project.code]),
+            funded_again=line.project.code in result.winners,
         )
         for line in lines
     )
     assert round_.ballots is not None
-    return Recount(round_.ballots, counted.data.cast, rows)
+    return Recount(round_.ballots, result.data.cast, rows)

@@ -58,11 +58,11 @@ def write_issue(
     )
     db.session.add(issue)
     db.session.flush()
-    free = update(PaperStub).where(_between(round_, first, last), PaperStub.issue_id.is_(None))
-    short = (last - first + 1) - cast(
-        CursorResult[Any], db.session.execute(free.values(issue_id=issue.id))
+    statement = update(PaperStub).where(_between(round_, first, last), PaperStub.issue_id.is_(None))
+    unavailable = (last - first + 1) - cast(
+        CursorResult[Any], db.session.execute(statement.values(issue_id=issue.id))
     ).rowcount
-    require(short == 0, paper_rules.NOT_READY, count=short)
+    require(unavailable == 0, paper_rules.NOT_READY, count=unavailable)
     return issue
 
 
@@ -76,18 +76,18 @@ def hand_in(by: Actor, round_: Round, entry: RollEntry, number: int, press: str,
     require("paper" in round_.channels.split(), paper_rules.NO_PAPER)
     stub = _stub(round_, number)
     voter = require_found(queries.voter_of(round_.id, entry.person_id), rules.NOT_VOTER)
-    mine = queries.mine(round_.id, voter)
-    if mine.channel == "paper" and stub.ended == "used" and press and stub.press == press:
+    voter_status = queries.mine(round_.id, voter)
+    if voter_status.channel == "paper" and stub.ended == "used" and press and stub.press == press:
         return False
     require_in_time(round_, now)
-    require(mine.channel != "paper", paper_rules.PAPER_IS_IN)
+    require(voter_status.channel != "paper", paper_rules.PAPER_IS_IN)
     _require_out(stub)
     casting.hand_in(round_, voter, now)
     stub.ended, stub.press = "used", press
     db.session.flush()
     journal.write_audit_entry(by, "paper.hand_in", round_.ref, now, on_behalf_of=entry.person_id)
     paper_letters.handed_in(households.people_of(round_.id, [voter]), round_, now)
-    return mine.channel is not None
+    return voter_status.channel is not None
 
 
 def spoil(by: Actor, round_: Round, number: int, serial: str, now: datetime) -> None:
@@ -115,12 +115,14 @@ def take_back(by: Actor, round_: Round, first: int, last: int, now: datetime) ->
     require(round_.state != "void", paper_rules.VOID)
     require(round_.state in _UNTIL_RECONCILED, paper_rules.RECONCILED)
     require(first <= last, paper_rules.BACKWARDS)
-    out = _between(round_, first, last) & PaperStub.issue_id.is_not(None) & (PaperStub.ended == "")
-    back = db.session.scalars(select(func.count()).where(out)).one()
-    require(back, paper_rules.RETURN_NONE)
-    db.session.execute(update(PaperStub).where(out).values(ended="returned"))
-    journal.write_audit_entry(by, "paper.take_back", round_.ref, now, first=first, last=last, sheets=back)
-    return back
+    is_outstanding = _between(round_, first, last) & PaperStub.issue_id.is_not(None) & (PaperStub.ended == "")
+    returned_count = db.session.scalars(select(func.count()).where(is_outstanding)).one()
+    require(returned_count, paper_rules.RETURN_NONE)
+    db.session.execute(update(PaperStub).where(is_outstanding).values(ended="returned"))
+    journal.write_audit_entry(
+        by, "paper.take_back", round_.ref, now, first=first, last=last, sheets=returned_count
+    )
+    return returned_count
 
 
 def _between(round_: Round, first: int, last: int) -> ColumnElement[bool]:
@@ -130,16 +132,18 @@ def _between(round_: Round, first: int, last: int) -> ColumnElement[bool]:
 
 def _stub(round_: Round, number: int) -> PaperStub:
     """Return the round's ballot stub with this number; raises `Refused` if there is none."""
-    shown = paper_numbers.stub(number)
-    return require_found(db.session.get(PaperStub, (round_.id, number)), paper_rules.NO_STUB, number=shown)
+    formatted_number = paper_numbers.stub(number)
+    return require_found(
+        db.session.get(PaperStub, (round_.id, number)), paper_rules.NO_STUB, number=formatted_number
+    )
 
 
 def _require_out(stub: PaperStub) -> None:
     """Raise `Refused` unless the stub's ballot paper has been handed out and is still outstanding."""
-    shown = paper_numbers.stub(stub.number)
-    require(stub.issue_id is not None, paper_rules.NOT_HANDED_OUT, number=shown)
-    ended = paper_rules.ENDED.get(stub.ended, "")
-    require(not stub.ended, paper_rules.ENDED_ALREADY, number=shown, ended=ended)
+    formatted_number = paper_numbers.stub(stub.number)
+    require(stub.issue_id is not None, paper_rules.NOT_HANDED_OUT, number=formatted_number)
+    outcome_label = paper_rules.ENDED.get(stub.ended, "")
+    require(not stub.ended, paper_rules.ENDED_ALREADY, number=formatted_number, ended=outcome_label)
 
 
 def _cancel(round_: Round, serial: str) -> None:
@@ -159,6 +163,6 @@ def _cancel(round_: Round, serial: str) -> None:
         .returning(PaperSerial.serial)
     ).first()
     if not cancelled:
-        ours = paper_entry_queries.serial(round_.id, digits)
-        refusal = paper_rules.CANCELLED_BEFORE if ours else paper_rules.NO_SERIAL
+        known_serial = paper_entry_queries.serial(round_.id, digits)
+        refusal = paper_rules.CANCELLED_BEFORE if known_serial else paper_rules.NO_SERIAL
         raise Refused(refusal, serial=paper_numbers.serial(digits))

@@ -31,12 +31,12 @@ def stubs() -> Iterator[Finding]:
     used = _counted(PaperStub.round_id, PaperStub.ended == "used")
     for round_id in sorted(marks.keys() | used.keys()):
         if marks[round_id] != used[round_id]:
-            told = f"{marks[round_id]} marks for paper, {used[round_id]} used stubs"
-            yield Finding(PAPER, f"round {_code(round_id)}: {told}")
+            detail = f"{marks[round_id]} marks for paper, {used[round_id]} used stubs"
+            yield Finding(PAPER, f"round {_code(round_id)}: {detail}")
     for round_id, sheets in sorted(_counted(PaperStub.round_id, PaperStub.number > 0).items()):
-        there = len(paper_sheet_queries.serials(round_id))
-        if there != sheets:
-            yield Finding(PAPER, f"round {_code(round_id)}: {sheets} stubs, {there} serials")
+        serial_count = len(paper_sheet_queries.serials(round_id))
+        if serial_count != sheets:
+            yield Finding(PAPER, f"round {_code(round_id)}: {sheets} stubs, {serial_count} serials")
 
 
 def fingerprints() -> Iterator[Finding]:
@@ -45,8 +45,8 @@ def fingerprints() -> Iterator[Finding]:
     """
     newest = select(func.max(PaperRun.counted_at)).group_by(PaperRun.round_id)
     for run in db.session.scalars(select(PaperRun).where(PaperRun.counted_at.in_(newest))):
-        known = serials_hash(run.salt or b"", paper_sheet_queries.serials(run.round_id))
-        if known != run.serials_hash:
+        computed_hash = serials_hash(run.salt or b"", paper_sheet_queries.serials(run.round_id))
+        if computed_hash != run.serials_hash:
             yield Finding(PAPER, f"round {_code(run.round_id)}: its serials are not those that were counted")
         published = _published(run.round_id)
         if published and run.serials_hash is not None and run.serials_hash.hex() not in published:
@@ -74,15 +74,17 @@ def readings() -> Iterator[Finding]:
     for round_id, serial in db.session.execute(query):
         yield Finding(PAPER, f"round {_code(round_id)}: ballot {serial} was settled by who had read it")
     first, second = aliased(PaperEntry), aliased(PaperEntry)
-    same = and_(
+    same_worker = and_(
         second.round_id == first.round_id,
         second.serial == first.serial,
         second.by_id == first.by_id,
         second.id > first.id,
         second.undone_at.is_(None),
     )
-    twice = select(first.round_id, first.serial).join(second, same).where(first.undone_at.is_(None))
-    for round_id, serial in db.session.execute(twice):
+    entered_twice = (
+        select(first.round_id, first.serial).join(second, same_worker).where(first.undone_at.is_(None))
+    )
+    for round_id, serial in db.session.execute(entered_twice):
         yield Finding(PAPER, f"round {_code(round_id)}: ballot {serial} was read twice by the same person")
     finished = select(PaperEntry.round_id).distinct()
     for round_ in db.session.scalars(
@@ -115,17 +117,17 @@ def _published(round_id: int) -> set[str]:
         .where(ContentPart.name == "facts")
         .order_by(LogEntry.log_id, LogEntry.index)
     )
-    found: set[str] = set()
+    hashes: set[str] = set()
     for body in db.session.scalars(query):
         if body is None:
-            found.clear()
+            hashes.clear()
             continue
         try:
             facts: Any = canonical.load(body)
         except ValueError:
             continue
-        found.add(facts["serials_hash"])
-    return found
+        hashes.add(facts["serials_hash"])
+    return hashes
 
 
 def _code(round_id: int) -> str:

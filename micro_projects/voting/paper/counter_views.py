@@ -39,35 +39,35 @@ def paper_find(code: str) -> Any:
     round_, form = round_for(code, "paper.hand_in"), FindForm()
     if not form.validate():
         return _counter(round_, form, None, "", None, None), 422
-    there = paper_sheet_queries.find_voters(round_, form.who.data)
-    one = there[0].entry.code if len(there) == 1 else ""
-    return _counter(round_, form, there, one, HandInForm(formdata=None), None)
+    voters = paper_sheet_queries.find_voters(round_, form.who.data)
+    only_match = voters[0].entry.code if len(voters) == 1 else ""
+    return _counter(round_, form, voters, only_match, HandInForm(formdata=None), None)
 
 
 @bp.post("/rounds/<code>/paper/hand-in/voter")
 @allow("paper.hand_in")
 def paper_hand_in(code: str) -> Any:
     """Register the voter's stub, marking the roll and deleting any electronic ballot in one transaction."""
-    round_, form, find = round_for(code, "paper.hand_in"), HandInForm(), FindForm()
-    chosen = request.form.get("voter", "")
+    round_, form, search_form = round_for(code, "paper.hand_in"), HandInForm(), FindForm()
+    voter_code = request.form.get("voter", "")
 
-    def hand_in(at: datetime) -> bool:
+    def register_ballot(at: datetime) -> bool:
         """Register the submitted paper ballot stub for the selected voter; return whether it replaced their
         electronic ballot.
         """
-        entry = require_found(paper_sheet_queries.voter(round_, chosen), paper_rules.NO_ENTRY)
+        entry = require_found(paper_sheet_queries.voter(round_, voter_code), paper_rules.NO_ENTRY)
         number = paper_numbers.read_stub(form.stub.data or "", round_.code)
         return paper_actions.hand_in(get_actor(), round_, entry, number, form.press.data or "", at)
 
-    def page(refused: Refused | None) -> Any:
+    def render_page(refused: Refused | None) -> Any:
         """Render the counter page with the voter search repeated and any error."""
-        there = paper_sheet_queries.find_voters(round_, find.who.data or "")
-        return _counter(round_, find, there, chosen, form, refused)
+        voters = paper_sheet_queries.find_voters(round_, search_form.who.data or "")
+        return _counter(round_, search_form, voters, voter_code, form, refused)
 
     return handle_form(
         None,
-        hand_in,
-        page,
+        register_ballot,
+        render_page,
         lambda cancelled: url_for(
             "voting.paper_counter", code=code, done="cancelled" if cancelled else "new"
         ),
@@ -77,9 +77,9 @@ def paper_hand_in(code: str) -> Any:
 
 def _counter(
     round_: Round,
-    find: FindForm,
-    there: list[paper_sheet_queries.Found] | None,
-    chosen: str,
+    search_form: FindForm,
+    voters: list[paper_sheet_queries.Found] | None,
+    voter_code: str,
     form: HandInForm | None,
     refused: Refused | None,
 ) -> Any:
@@ -91,10 +91,10 @@ def _counter(
     return page(
         "paper_counter.html",
         round_,
-        find=find,
-        there=there,
+        find=search_form,
+        there=voters,
         most_found=paper_sheet_queries.MOST_FOUND,
-        chosen=chosen,
+        chosen=voter_code,
         owed=seems_closed(round_, now()),
         form=form,
         extra=format_refusal_lines(refused),

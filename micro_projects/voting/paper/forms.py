@@ -33,7 +33,7 @@ class StackForm(Form):
     )
     last = StringField(_l("最后一张的存根号"), [required()])
     purpose = SelectField(
-        _l("用途"), choices=[SelectChoice(code, _l(words)) for code, words in PURPOSES.items()]
+        _l("用途"), choices=[SelectChoice(code, _l(label)) for code, label in PURPOSES.items()]
     )
     to = SelectField(_l("领用人"), coerce=int, description=_l("由这位工作人员负责，直到每一张都登记了去向。"))
     submit = SubmitField(_l("登记发出"))

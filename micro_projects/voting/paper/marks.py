@@ -35,19 +35,21 @@ def read(typed: str, terms: Terms, by_place: Mapping[int, str]) -> Marks:
 
     Raises `Refused` if it is neither a valid ballot nor an invalid-ballot code.
     """
-    plain = typed.translate(_PLAIN).strip()[:LONGEST]
-    if plain in paper_rules.BY_KEY:
-        return Marks("", paper_rules.BY_KEY[plain])
-    tokens = _tokens(plain)
+    normalized = typed.translate(_PLAIN).strip()[:LONGEST]
+    if normalized in paper_rules.BY_KEY:
+        return Marks("", paper_rules.BY_KEY[normalized])
+    tokens = _tokens(normalized)
     require(tokens, paper_rules.NO_MARKS)
-    given = [_token(token, terms, by_place) for token in tokens]
-    twice = next((token for at, token in enumerate(tokens) if given[at][0] in dict(given[:at])), "")
-    require(not twice, paper_rules.TWICE, number=twice)
-    codes, points = tuple(code for code, _ in given), tuple(n for _, n in given)
+    choices = [_token(token, terms, by_place) for token in tokens]
+    duplicate = next(
+        (token for index, token in enumerate(tokens) if choices[index][0] in dict(choices[:index])), ""
+    )
+    require(not duplicate, paper_rules.TWICE, number=duplicate)
+    codes, points = tuple(code for code, _ in choices), tuple(amount for _, amount in choices)
     try:
         ballot = ballot_rules.require_ballot(terms, Ballot(codes, points if terms.form == "points" else ()))
-    except Refused as no:
-        raise Refused(paper_rules.against_the_form(no.refusal), **no.facts) from no
+    except Refused as error:
+        raise Refused(paper_rules.against_the_form(error.refusal), **error.facts) from error
     return Marks(record_content.record(Content(ballot)), "")
 
 
@@ -56,9 +58,9 @@ def tokens(typed: str) -> list[str]:
     return _tokens(typed.translate(_PLAIN).strip()[:LONGEST])
 
 
-def _tokens(plain: str) -> list[str]:
+def _tokens(normalized: str) -> list[str]:
     """Split typed marks at separators into non-empty tokens."""
-    return [token for token in _APART.split(plain) if token]
+    return [token for token in _APART.split(normalized) if token]
 
 
 def is_mark(token: str) -> bool:
@@ -66,13 +68,13 @@ def is_mark(token: str) -> bool:
     return _GIVEN.fullmatch(token) is not None
 
 
-def _token(token: str, terms: Terms, by_place: Mapping[int, str]) -> tuple[str, int]:
+def _token(token: str, terms: Terms, codes_by_number: Mapping[int, str]) -> tuple[str, int]:
     """Parse one typed mark into (project code, points); raises `Refused` if it is invalid for this ballot."""
-    given = _GIVEN.fullmatch(token)
-    if given is None:
+    match = _GIVEN.fullmatch(token)
+    if match is None:
         raise Refused(paper_rules.NOT_A_MARK, typed=token[:20])
-    number, points = given.groups()
-    code = by_place.get(int(number)) if not number.startswith("0") else None
+    number, points = match.groups()
+    code = codes_by_number.get(int(number)) if not number.startswith("0") else None
     if code is None:
         raise Refused(paper_rules.NO_PROJECT, number=number)
     if terms.form == "points":
@@ -89,7 +91,7 @@ def shown(marks: Marks, places: Mapping[str, int]) -> str:
     ballot = record_content.ballot(marks.content)
     if ballot.points:
         pairs = zip(ballot.projects, ballot.points, strict=True)
-        return " ".join(f"{places[code]}*{n}" for code, n in pairs)
+        return " ".join(f"{places[code]}*{amount}" for code, amount in pairs)
     return " ".join(str(places[code]) for code in ballot.projects)
 
 

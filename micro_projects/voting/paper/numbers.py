@@ -31,10 +31,10 @@ _FILLING = re.compile(r"[\s\-‐–—－]+")
 
 def check_digit(digits: str) -> str:
     """Return the Damm check digit to append to `digits`."""
-    at = "0"
+    interim = "0"
     for digit in digits:
-        at = _TABLE[int(at)][int(digit)]
-    return at
+        interim = _TABLE[int(interim)][int(digit)]
+    return interim
 
 
 def is_whole(digits: str) -> bool:
@@ -65,16 +65,16 @@ def code_of(round_code: str, number: int) -> str:
 
 def read_stub(typed: str, round_code: str) -> int:
     """Parse a typed or scanned stub number. Raises `Refused` if a digit is wrong or it belongs to another round."""
-    plain = _FILLING.sub("", _ascii(typed))
-    shown = typed.strip()[:40]
-    of_round, slash, digits = _ascii(typed).strip().rpartition("/")
+    normalized = _FILLING.sub("", _ascii(typed))
+    excerpt = typed.strip()[:40]
+    scanned_round, slash, digits = _ascii(typed).strip().rpartition("/")
     if slash:
-        require(of_round.strip().upper() == round_code, OTHER_ROUND, other=of_round.strip()[:40])
-        plain = _FILLING.sub("", digits)
-    require(re.fullmatch(r"[0-9]{2,7}", plain), WRONG_NUMBER, typed=shown)
-    whole = plain.zfill(5)
-    require(is_whole(whole) and int(whole[:-1]) > 0, WRONG_NUMBER, typed=shown)
-    return int(whole[:-1])
+        require(scanned_round.strip().upper() == round_code, OTHER_ROUND, other=scanned_round.strip()[:40])
+        normalized = _FILLING.sub("", digits)
+    require(re.fullmatch(r"[0-9]{2,7}", normalized), WRONG_NUMBER, typed=excerpt)
+    padded = normalized.zfill(5)
+    require(is_whole(padded) and int(padded[:-1]) > 0, WRONG_NUMBER, typed=excerpt)
+    return int(padded[:-1])
 
 
 def serial(digits: str) -> str:
@@ -84,24 +84,24 @@ def serial(digits: str) -> str:
 
 def read_serial(typed: str) -> str:
     """Return the eight digits of a typed ballot serial. Raises `Refused` if the length or check digit is wrong."""
-    plain = _FILLING.sub("", _ascii(typed))
-    if not re.fullmatch(rf"[0-9]{{{_SERIAL}}}", plain) or not is_whole(plain):
+    normalized = _FILLING.sub("", _ascii(typed))
+    if not re.fullmatch(rf"[0-9]{{{_SERIAL}}}", normalized) or not is_whole(normalized):
         raise Refused(WRONG_SERIAL, typed=typed.strip()[:40])
-    return plain
+    return normalized
 
 
 def draw_serials(count: int, taken: Collection[str]) -> list[str]:
     """Return `count` distinct serials not in `taken`, drawn uniformly from nine million."""
-    known, drawn = set(taken), list[str]()
-    while len(drawn) < count:
+    used, serials = set(taken), list[str]()
+    while len(serials) < count:
         digits = str(1_000_000 + secrets.randbelow(9_000_000))
-        one = digits + check_digit(digits)
-        if one not in known:
-            known.add(one)
-            drawn.append(one)
-    return drawn
+        candidate = digits + check_digit(digits)
+        if candidate not in used:
+            used.add(candidate)
+            serials.append(candidate)
+    return serials
 
 
-def _ascii(typed: str) -> str:
+def _ascii(text: str) -> str:
     """Convert full-width digits and slashes to ASCII."""
-    return typed.translate(str.maketrans("０１２３４５６７８９／", "0123456789/"))
+    return text.translate(str.maketrans("０１２３４５６７８９／", "0123456789/"))

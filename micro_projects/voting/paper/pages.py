@@ -32,18 +32,18 @@ def mine(act: str, round_: Round) -> bool:
     return may(get_actor(), act, round_.place_id, round_.path)
 
 
-def page(template: str, round_: Round, **shown_: Any) -> str:
+def page(template: str, round_: Round, **context: Any) -> str:
     """Render a paper ballot template with the round, breadcrumbs and number formatters."""
-    home = (_("纸质选票"), url_for("voting.paper", code=round_.code))
+    overview_crumb = (_("纸质选票"), url_for("voting.paper", code=round_.code))
     return render_template(
         f"voting/paper/{template}",
         round=round_,
-        crumbs=[*pages.breadcrumbs(round_), *([] if template == "paper.html" else [home])],
+        crumbs=[*pages.breadcrumbs(round_), *([] if template == "paper.html" else [overview_crumb])],
         stub=paper_numbers.stub,
         stubs=paper_numbers.stubs,
         serial=paper_numbers.serial,
         at=now(),
-        **shown_,
+        **context,
     )
 
 
@@ -56,8 +56,8 @@ def panel(round_: Round, actor: Actor | None, at: Any) -> Markup | None:
     """Render the round page's panel on paper voting, with links for staff; None if it does not apply."""
     if round_.imported or round_.resolve_by != "residents" or "paper" not in round_.channels.split():
         return None
-    keeps = may(actor, "paper.read", round_.place_id, round_.path)
-    if not keeps and round_.state not in ("frozen", "open"):
+    is_staff = may(actor, "paper.read", round_.place_id, round_.path)
+    if not is_staff and round_.state not in ("frozen", "open"):
         return None
-    page = render_template("voting/_paper.html", round=round_, keeps=keeps)
+    page = render_template("voting/_paper.html", round=round_, keeps=is_staff)
     return Markup(page)  # nosec B704 - a template of ours, escaped there

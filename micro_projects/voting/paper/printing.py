@@ -51,8 +51,8 @@ def printed(round_: Round, run: PaperRun, serials: Sequence[str], dated: datetim
 
 def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -> dict[str, Any]:
     """Return the template data for a print run, shuffling the serial numbers and each ballot's project order."""
-    chance = random.SystemRandom()
-    dealt = chance.sample(list(serials), len(serials))
+    rng = random.SystemRandom()
+    shuffled_serials = rng.sample(list(serials), len(serials))
     lines = [line for line in queries.projects(round_.id) if not line.withdrawn]
     facts = {"most": round_.most, "budget": round_.budget, "points": round_.points}
     return {
@@ -88,10 +88,10 @@ def _data(round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -
             {
                 "stub": paper_numbers.stub(number),
                 "qr": draw_qr_code(paper_numbers.code_of(round_.code, number)),
-                "serial": paper_numbers.serial(dealt[n]),
-                "rows": [_row(line) for line in chance.sample(lines, len(lines))],
+                "serial": paper_numbers.serial(shuffled_serials[index]),
+                "rows": [_row(line) for line in rng.sample(lines, len(lines))],
             }
-            for n, number in enumerate(range(run.first, run.last + 1))
+            for index, number in enumerate(range(run.first, run.last + 1))
         ],
     }
 

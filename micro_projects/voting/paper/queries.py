@@ -61,9 +61,15 @@ def sums() -> tuple[ColumnElement[int], ...]:
     """Return the SQL aggregates that count paper ballot sheets: printed, handed out, used, spoiled, returned and
     missing.
     """
-    out = PaperStub.issue_id.is_not(None)
-    conditions = [PaperStub.ended == end for end in ("used", "spoiled", "returned")]
-    return (func.count(), *(_number_of(c) for c in (out, *conditions, and_(out, PaperStub.ended == ""))))
+    is_handed_out = PaperStub.issue_id.is_not(None)
+    conditions = [PaperStub.ended == outcome for outcome in ("used", "spoiled", "returned")]
+    return (
+        func.count(),
+        *(
+            _number_of(condition)
+            for condition in (is_handed_out, *conditions, and_(is_handed_out, PaperStub.ended == ""))
+        ),
+    )
 
 
 def _number_of(condition: ColumnElement[bool]) -> ColumnElement[int]:
@@ -78,8 +84,8 @@ def entered(round_id: int, *, shown: bool = False) -> Entered:
     With `shown` (for display), unfinished entry sessions are excluded, so that a worker cannot adjust entries to
     match the other's.
     """
-    twice, valid, invalid = map(int, db.session.execute(*_entered(round_id, shown=shown)).one())
-    return Entered(valid, invalid, twice - valid - invalid, account(round_id).used - twice)
+    entered_twice, valid, invalid = map(int, db.session.execute(*_entered(round_id, shown=shown)).one())
+    return Entered(valid, invalid, entered_twice - valid - invalid, account(round_id).used - entered_twice)
 
 
 @built_once
@@ -92,13 +98,13 @@ def _entered(round_id: int, *, shown: bool) -> Select[int, int, int]:
     if shown:
         query = query.join(PaperPass, PaperPass.id == PaperEntry.pass_id)
         query = query.where(PaperPass.finished_at.is_not(None))
-    read = query.subquery()
-    return select(func.count(), _number_of(read.c.content != ""), _number_of(read.c.reason != ""))
+    readings = query.subquery()
+    return select(func.count(), _number_of(readings.c.content != ""), _number_of(readings.c.reason != ""))
 
 
 def contents(round_id: int) -> list[Content]:
     """Return the settled content of every valid paper ballot. Call only after entry is finished."""
-    return [record_content.read(one.content) for one in settled(round_id) if one.content]
+    return [record_content.read(reading.content) for reading in settled(round_id) if reading.content]
 
 
 def ready(round_: Round) -> bool:
@@ -132,7 +138,7 @@ def _readings(round_id: int) -> Select[str, str, str]:
     content, reason = func.min(PaperEntry.content), func.min(PaperEntry.reason)
     agree = and_(content == func.max(PaperEntry.content), reason == func.max(PaperEntry.reason))
 
-    def third(column: InstrumentedAttribute[str]) -> ColumnElement[str]:
+    def select_ruling(column: InstrumentedAttribute[str]) -> ColumnElement[str]:
         """Return `column` from the ruling on the ballot's differing readings, or "" if there is none."""
         query = select(column).where(
             PaperSettlement.round_id == round_id, PaperSettlement.serial == PaperEntry.serial
@@ -142,8 +148,8 @@ def _readings(round_id: int) -> Select[str, str, str]:
     return (
         select(
             PaperEntry.serial,
-            case((agree, content), else_=third(PaperSettlement.content)).label("content"),
-            case((agree, reason), else_=third(PaperSettlement.reason)).label("reason"),
+            case((agree, content), else_=select_ruling(PaperSettlement.content)).label("content"),
+            case((agree, reason), else_=select_ruling(PaperSettlement.reason)).label("reason"),
         )
         .where(PaperEntry.round_id == round_id, PaperEntry.undone_at.is_(None))
         .group_by(PaperEntry.serial)

@@ -236,9 +236,9 @@ LATE_BECAUSE = Refusal(
 FINISHED_ALREADY = Refusal("paper_finished", N_("录入早已结束，不能再改。"), N_("接下来由系统核对票数。"))
 
 
-ABOUT_MARKS = frozenset(no.code for no in (NO_MARKS, NOT_A_MARK, NO_PROJECT, NO_POINTS, TWICE)) | frozenset(
-    _AGAINST
-)
+ABOUT_MARKS = frozenset(
+    refusal.code for refusal in (NO_MARKS, NOT_A_MARK, NO_PROJECT, NO_POINTS, TWICE)
+) | frozenset(_AGAINST)
 """Codes of errors in the typed choices. The serial was valid, so the cursor stays in the choices field."""
 
 
@@ -249,7 +249,9 @@ def may_print(printed: int, roll_size: int) -> int:
 
 def batches(first: int, sheets: int) -> list[tuple[int, int]]:
     """Split `sheets` stub numbers from `first` into print runs of at most 100; return each run's (first, last)."""
-    return [(at, min(at + AT_ONCE, first + sheets) - 1) for at in range(first, first + sheets, AT_ONCE)]
+    return [
+        (start, min(start + AT_ONCE, first + sheets) - 1) for start in range(first, first + sheets, AT_ONCE)
+    ]
 
 
 def against_the_form(no: Refusal) -> Refusal:

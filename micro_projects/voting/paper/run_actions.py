@@ -33,11 +33,11 @@ def order(by: Actor, round_: Round, sheets: int, now: datetime) -> list[PaperRun
     permit(by, "paper.print", round_.place_id, round_.path)
     _require_before_closing(round_)
     runs = paper_sheet_queries.runs(round_.id)
-    kept = sum(run.sheets for run in runs if run.given_up_at is None)
-    left = paper_rules.may_print(kept, round_.roll_size)
-    require(0 < sheets <= left, paper_rules.TOO_MANY_SHEETS, left=left)
+    existing_sheets = sum(run.sheets for run in runs if run.given_up_at is None)
+    max_sheets = paper_rules.may_print(existing_sheets, round_.roll_size)
+    require(0 < sheets <= max_sheets, paper_rules.TOO_MANY_SHEETS, left=max_sheets)
     first = max((run.last for run in runs), default=0) + 1
-    ordered = [
+    new_runs = [
         PaperRun(
             round_id=round_.id,
             number=number,
@@ -48,10 +48,10 @@ def order(by: Actor, round_: Round, sheets: int, now: datetime) -> list[PaperRun
         )
         for number, (start, end) in enumerate(paper_rules.batches(first, sheets), start=len(runs) + 1)
     ]
-    db.session.add_all(ordered)
+    db.session.add_all(new_runs)
     db.session.flush()
     journal.write_audit_entry(by, "paper.order", round_.ref, now, sheets=sheets, first=first)
-    return ordered
+    return new_runs
 
 
 def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], now: datetime) -> None:
@@ -62,7 +62,7 @@ def print_run(by: Actor, round_: Round, run: PaperRun, serials: Sequence[str], n
     require(not paper_sheet_queries.is_any_taken(round_.id, serials), paper_rules.DRAW_AGAIN)
     run.printed_at, run.salt = now, os.urandom(32)
     db.session.flush()
-    rows = [(round_.id, one, run.id, False) for one in sorted(serials)]
+    rows = [(round_.id, serial, run.id, False) for serial in sorted(serials)]
     bulk.insert_rows(PaperSerial, "round_id serial run_id cancelled", rows)
     journal.write_audit_entry(by, "paper.print", round_.ref, now, run=run.number, sheets=run.sheets)
 
@@ -86,8 +86,8 @@ def count_run(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
     )
     rows = [(round_.id, number, run.id, "", "") for number in range(run.first, run.last + 1)]
     bulk.insert_rows(PaperStub, "round_id number run_id ended press", rows)
-    known = paper_sheet_queries.serials(round_.id)
-    run.counted_at, run.counted_by, run.serials_hash = now, by.id, serials_hash(run.salt or b"", known)
+    all_serials = paper_sheet_queries.serials(round_.id)
+    run.counted_at, run.counted_by, run.serials_hash = now, by.id, serials_hash(run.salt or b"", all_serials)
     db.session.flush()
     journal.write_audit_entry(by, "paper.count", round_.ref, now, run=run.number, sheets=run.sheets)
     disclose_step(
@@ -97,7 +97,7 @@ def count_run(by: Actor, round_: Round, run: PaperRun, now: datetime) -> None:
         now,
         run=run.number,
         sheets=run.sheets,
-        printed=len(known),
+        printed=len(all_serials),
         first_stub=run.first,
         last_stub=run.last,
         serials_hash=run.serials_hash.hex(),

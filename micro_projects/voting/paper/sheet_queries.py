@@ -58,13 +58,13 @@ def every_serial(round_id: int) -> list[str]:
 
 def is_any_taken(round_id: int, drawn: Sequence[str]) -> bool:
     """Return whether any of the `drawn` serials already exists in the round."""
-    taken = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.serial.in_(drawn))
-    return db.session.scalar(taken.limit(1)) is not None
+    query = select(PaperSerial.serial).where(PaperSerial.round_id == round_id, PaperSerial.serial.in_(drawn))
+    return db.session.scalar(query.limit(1)) is not None
 
 
 def workers(round_: Round, now: datetime) -> dict[int, str]:
     """Return id → name of the community workers who may be handed ballot sheets."""
-    return {h.person_id: h.name for h in people.holders(round_.path, now, ("worker",))}
+    return {holder.person_id: holder.name for holder in people.holders(round_.path, now, ("worker",))}
 
 
 class HolderAccount(NamedTuple):
@@ -92,9 +92,11 @@ def _select_by_run(round_id: int) -> Select[*tuple[Any, ...]]:
 def by_holder(round_id: int) -> list[HolderAccount]:
     """Return each accountable worker's sheet totals and outstanding stubs, in three queries."""
     rows = db.session.execute(*_select_by_holder(round_id)).all()
-    out, purposes = still_out(round_id), _purposes(round_id)
+    outstanding, purposes = still_out(round_id), _purposes(round_id)
     return [
-        HolderAccount(row[1], purposes.get(row[0], ()), PaperAccount(*map(int, row[2:])), out.get(row[0], ()))
+        HolderAccount(
+            row[1], purposes.get(row[0], ()), PaperAccount(*map(int, row[2:])), outstanding.get(row[0], ())
+        )
         for row in rows
     ]
 
@@ -115,10 +117,10 @@ def _select_by_holder(round_id: int) -> Select[*tuple[Any, ...]]:
 
 def still_out(round_id: int) -> dict[int, tuple[int, ...]]:
     """Return the numbers of handed-out stubs not yet accounted for, by the accountable worker's id."""
-    found_: dict[int, tuple[int, ...]] = {}
+    stubs_by_holder: dict[int, tuple[int, ...]] = {}
     for holder, number in db.session.execute(*_select_still_out(round_id)):
-        found_[holder] = (*found_.get(holder, ()), number)
-    return found_
+        stubs_by_holder[holder] = (*stubs_by_holder.get(holder, ()), number)
+    return stubs_by_holder
 
 
 @built_once
@@ -134,10 +136,10 @@ def _select_still_out(round_id: int) -> Select[int, int]:
 
 def _purposes(round_id: int) -> dict[int, tuple[str, ...]]:
     """Return the purposes for which each person was issued ballot papers, by person id."""
-    found_: dict[int, tuple[str, ...]] = {}
+    purposes: dict[int, tuple[str, ...]] = {}
     for holder, purpose in db.session.execute(*_select_purposes(round_id)):
-        found_[holder] = (*found_.get(holder, ()), purpose)
-    return found_
+        purposes[holder] = (*purposes.get(holder, ()), purpose)
+    return purposes
 
 
 @built_once
@@ -164,7 +166,7 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
     """
     enrolment.require_whole(round_)
     grid, person = get_alias(Place, "grid"), get_alias(Person, "person")
-    own = row_of(round_.id, RollEntry.id)
+    voter_entry_id = row_of(round_.id, RollEntry.id)
     query = (
         select(
             RollEntry,
@@ -175,19 +177,21 @@ def find_voters(round_: Round, typed: str) -> list[Found]:
         )
         .join(person, person.id == RollEntry.person_id)
         .outerjoin(grid, grid.id == RollEntry.grid_id)
-        .outerjoin(RoundVoter, (RoundVoter.entry_id == own) & (RoundVoter.round_id == round_.id) & VOTES)
+        .outerjoin(
+            RoundVoter, (RoundVoter.entry_id == voter_entry_id) & (RoundVoter.round_id == round_.id) & VOTES
+        )
         .where(RollEntry.place_id == round_.place_id)
     )
     vault = people.vault()
-    hashes = [vault.index("national_id", one) for one in (typed, compact(typed))]
-    hashes += [vault.index("phone", one) for one in phone_forms(typed)]
+    hashes = [vault.index("national_id", variant) for variant in (typed, compact(typed))]
+    hashes += [vault.index("phone", variant) for variant in phone_forms(typed)]
     by_secret = select(PersonSecret.person_id).where(
         PersonSecret.kind.in_(("national_id", "phone")), PersonSecret.blind_index.in_(hashes)
     )
-    lives = RollEntry.household.in_(ways_of(round_.place_id, typed))
-    wanted = query.where(lives | (RollEntry.code == typed) | RollEntry.person_id.in_(by_secret))
-    rows = db.session.execute(wanted.order_by(RollEntry.id).limit(MOST_FOUND))
-    return [Found(r[0], r[1], r[2], r[3] is not None, r[4] == "paper") for r in rows]
+    in_household = RollEntry.household.in_(ways_of(round_.place_id, typed))
+    matching = query.where(in_household | (RollEntry.code == typed) | RollEntry.person_id.in_(by_secret))
+    rows = db.session.execute(matching.order_by(RollEntry.id).limit(MOST_FOUND))
+    return [Found(row[0], row[1], row[2], row[3] is not None, row[4] == "paper") for row in rows]
 
 
 def voter(round_: Round, code: str) -> RollEntry | None:

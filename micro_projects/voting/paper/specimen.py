@@ -37,9 +37,11 @@ def specimen(round_: Round) -> Document:
         (_("编号"), "text"),
         (_("费用"), "money"),
     ]
-    pieces = [
+    blocks = [
         documents.lead(_(paper_printing.HOW[round_.form], **facts)),
-        documents.table("", columns, [["□", x.title, x.code, x.cost] for x in lines], by_hand=True),
+        documents.table(
+            "", columns, [["□", line.title, line.code, line.cost] for line in lines], by_hand=True
+        ),
         documents.prose(
             _(
                 PUT_OFF if closes > round_.closes_at else DAYS,
@@ -62,4 +64,4 @@ def specimen(round_: Round) -> Document:
         ),
     ]
     title = _("%(round)s选票（样票）", round=pages.title_of(round_))
-    return Document(title, place.name, round_.code, round_.opens_at, pieces, watermark=_("样票"))
+    return Document(title, place.name, round_.code, round_.opens_at, blocks, watermark=_("样票"))

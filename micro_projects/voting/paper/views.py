@@ -61,7 +61,7 @@ def _home(round_: Round, form: OrderForm, refused: Refused | None) -> Any:
 
 def _workers(round_: Round) -> int:
     """Count the community workers in the round's area."""
-    return len({one.person_id for one in people.holders(round_.path, now(), ("worker",))})
+    return len({holder.person_id for holder in people.holders(round_.path, now(), ("worker",))})
 
 
 @bp.post("/rounds/<code>/paper")
@@ -98,10 +98,10 @@ def paper_print(code: str, number: int) -> Any:
     round_, run = _run(code, number)
     paper_run_actions.require_printable(round_, run)
     serials = paper_numbers.draw_serials(run.sheets, paper_sheet_queries.every_serial(round_.id))
-    made = paper_printing.printed(round_, run, serials, now())
+    pdf = paper_printing.printed(round_, run, serials, now())
     with begin_write() as at:
         paper_run_actions.print_run(get_actor(), round_, run, serials, at)
-    return code_printing.sent(made, f"{code}-{number}")
+    return code_printing.sent(pdf, f"{code}-{number}")
 
 
 @bp.post("/rounds/<code>/paper/runs/<int:number>/count")
@@ -134,19 +134,21 @@ def paper_stacks(code: str) -> Any:
     return _stacks(round_for(code, "paper.account"), {}, None)
 
 
-def _stacks(round_: Round, sent: dict[str, Any], refused: Refused | None) -> Any:
-    """Render the forms for issuing, taking back and spoiling ballot papers; `sent` holds the one submitted."""
-    forms = {"stack": StackForm, "back": BackForm, "spoiled": SpoiledForm}
-    shown = {name: sent.get(name) or kind(formdata=None) for name, kind in forms.items()}
+def _stacks(round_: Round, submitted: dict[str, Any], refused: Refused | None) -> Any:
+    """Render the forms for issuing, taking back and spoiling ballot papers; `submitted` holds the one submitted."""
+    form_classes = {"stack": StackForm, "back": BackForm, "spoiled": SpoiledForm}
+    page_forms = {
+        name: submitted.get(name) or form_class(formdata=None) for name, form_class in form_classes.items()
+    }
     workers = paper_sheet_queries.workers(round_, now())
-    shown["stack"].to.choices = list(workers.items())
-    if "stack" not in sent:
-        shown["stack"].to.data = get_actor().id
+    page_forms["stack"].to.choices = list(workers.items())
+    if "stack" not in submitted:
+        page_forms["stack"].to.data = get_actor().id
     return page(
         "paper_stacks.html",
         round_,
-        **shown,
-        sent=next(iter(sent), ""),
+        **page_forms,
+        sent=next(iter(submitted), ""),
         extra=format_refusal_lines(refused),
         sheets=paper_queries.account(round_.id),
         holders=paper_sheet_queries.by_holder(round_.id),
@@ -162,14 +164,14 @@ def paper_out(code: str) -> Any:
     round_, form = round_for(code, "paper.hand_out"), StackForm()
     form.to.choices = list(paper_sheet_queries.workers(round_, now()).items())
 
-    def stack() -> tuple[int, int, str, int]:
+    def read_stack() -> tuple[int, int, str, int]:
         """Return the submitted first and last stub numbers, purpose and recipient id."""
-        first, last = (paper_numbers.read_stub(f.data, round_.code) for f in (form.first, form.last))
+        first, last = (paper_numbers.read_stub(field.data, round_.code) for field in (form.first, form.last))
         return first, last, form.purpose.data, form.to.data
 
     return handle_form(
         form,
-        lambda at: paper_actions.hand_out(get_actor(), round_, *stack(), at),
+        lambda at: paper_actions.hand_out(get_actor(), round_, *read_stack(), at),
         lambda refused: _stacks(round_, {"stack": form}, refused),
         url_for("voting.paper_stacks", code=code, done="out"),
         within=begin_write,
@@ -182,16 +184,16 @@ def paper_back(code: str) -> Any:
     """Record a stack of ballot sheets as returned unused."""
     round_, form = round_for(code, "paper.account"), BackForm()
 
-    def do(at: datetime) -> None:
+    def record_return(at: datetime) -> None:
         """Take back the submitted range of unused ballot papers."""
         first, last = (
-            paper_numbers.read_stub(f.data, round_.code) for f in (form.first_back, form.last_back)
+            paper_numbers.read_stub(field.data, round_.code) for field in (form.first_back, form.last_back)
         )
         paper_actions.take_back(get_actor(), round_, first, last, at)
 
     return handle_form(
         form,
-        do,
+        record_return,
         lambda refused: _stacks(round_, {"back": form}, refused),
         url_for("voting.paper_stacks", code=code, done="back"),
         within=begin_write,
@@ -204,14 +206,14 @@ def paper_spoiled(code: str) -> Any:
     """Record a ballot sheet as spoiled."""
     round_, form = round_for(code, "paper.account"), SpoiledForm()
 
-    def do(at: datetime) -> None:
+    def record_spoiled(at: datetime) -> None:
         """Record the submitted ballot paper as spoiled."""
         number = paper_numbers.read_stub(form.stub.data, round_.code)
         paper_actions.spoil(get_actor(), round_, number, form.serial.data or "", at)
 
     return handle_form(
         form,
-        do,
+        record_spoiled,
         lambda refused: _stacks(round_, {"spoiled": form}, refused),
         url_for("voting.paper_stacks", code=code, done="spoiled"),
     )

@@ -75,8 +75,11 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
         _leave_to_council(by, round_, TOO_FEW if round_.min_turnout else NOBODY, voted, now)
         return
     require(paper_queries.ready(round_), rules.BALLOTS_DIFFER)
-    lines, known = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
-    require(reconcile_queries.same(known, lines) and reconcile_queries.explained(known), rules.BALLOTS_DIFFER)
+    lines, differences = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
+    require(
+        reconcile_queries.same(differences, lines) and reconcile_queries.explained(differences),
+        rules.BALLOTS_DIFFER,
+    )
     db.session.add_all(
         RoundAccount(round_id=round_.id, pile=line.pile, expected=line.expected, actual=line.actual)
         for line in lines
@@ -88,15 +91,15 @@ def reconcile(by: Actor, round_: Round, now: datetime) -> None:
         "ballots": sum(line.actual for line in ballots),
     }
     journal.apply_transition(round_, MACHINE, "reconcile", by=by, at=now, **facts)
-    words = RECONCILED_WITH if differing(lines) else RECONCILED
+    msgid = RECONCILED_WITH if differing(lines) else RECONCILED
     figures = {"turnout": queries.turnout(round_.id)} | _piles(lines) | code_queries.disclosed(round_)
-    disclose_step(round_, "round.reconciled", words, now, figures, **facts)
+    disclose_step(round_, "round.reconciled", msgid, now, figures, **facts)
     if not differing(lines) and reconcile_queries.none_valid(round_, lines):
         round_.invalid = facts["ballots"]
         _leave_to_council(by, round_, NONE_VALID, facts["marks"], now)
 
 
-def _leave_to_council(by: Actor, round_: Round, words: str, voted: int, now: datetime) -> None:
+def _leave_to_council(by: Actor, round_: Round, msgid: str, voted: int, now: datetime) -> None:
     """Hand the round's decision to the council and publish why.
 
     If few people voted, also delete the encrypted ballots now; otherwise the scheduler does.
@@ -105,14 +108,16 @@ def _leave_to_council(by: Actor, round_: Round, words: str, voted: int, now: dat
     journal.write_audit_entry(by, "round.too_few", round_.ref, now, voted=voted, roll=round_.roll_size)
     if few_voted(round_):
         drop_sealed(round_)
-    disclose_step(round_, "round.too_few", words, now, voted=voted, roll=round_.roll_size)
+    disclose_step(round_, "round.too_few", msgid, now, voted=voted, roll=round_.roll_size)
 
 
 def note_difference(by: Actor, round_: Round, now: datetime) -> None:
     """Record and publish the round's current count differences, and tell staff the deadline for explaining them."""
     permit(by, "round.run", round_.place_id, round_.path)
-    lines, known = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
-    require(round_.state == "entering" and not reconcile_queries.same(known, lines), rules.BALLOTS_DIFFER)
+    lines, differences = reconcile_queries.lines(round_), reconcile_queries.in_force(round_.id)
+    require(
+        round_.state == "entering" and not reconcile_queries.same(differences, lines), rules.BALLOTS_DIFFER
+    )
     require(not reconcile_queries.was_overdue(round_.id), reconcile_rules.ONLY_VOID)
     until = reconcile_queries.last_due(round_.id) or reconcile_queries.explaining_until(now)
     _ask_why(by, round_, lines, DIFFERS, until, now)
@@ -123,14 +128,14 @@ def lengthen(by: Actor, round_: Round, now: datetime) -> bool:
     publish it again; return whether it was extended.
     """
     permit(by, "round.run", round_.place_id, round_.path)
-    first = reconcile_queries.first_found(round_.id)
-    if later := making_up.later_end(first.opened_at, first.due_at, now):
-        _ask_why(by, round_, reconcile_queries.lines(round_), LONGER, later, now)
-    return later is not None
+    first_difference = reconcile_queries.first_found(round_.id)
+    if new_deadline := making_up.later_end(first_difference.opened_at, first_difference.due_at, now):
+        _ask_why(by, round_, reconcile_queries.lines(round_), LONGER, new_deadline, now)
+    return new_deadline is not None
 
 
 def _ask_why(
-    by: Actor, round_: Round, lines: Sequence[Line], words: str, until: datetime, now: datetime
+    by: Actor, round_: Round, lines: Sequence[Line], msgid: str, until: datetime, now: datetime
 ) -> None:
     """Replace the round's recorded discrepancies, publish any found and request an explanation by `until`."""
     for row in reconcile_queries.in_force(round_.id):
@@ -153,7 +158,7 @@ def _ask_why(
         return
     facts = _in_question(lines)
     journal.write_audit_entry(by, "round.differ", round_.ref, now, **facts)
-    disclose_step(round_, "round.difference", words, now, _piles(lines), **facts, until=until)
+    disclose_step(round_, "round.difference", msgid, now, _piles(lines), **facts, until=until)
     reconcile_letters.explain(round_, until, now)
 
 
@@ -164,26 +169,28 @@ def explain(by: Actor, round_: Round, words: Mapping[str, str], now: datetime) -
     Raises `Refused` after the deadline or if a discrepancy has no text.
     """
     permit(by, "round.explain", round_.place_id, round_.path)
-    known = reconcile_queries.in_force(round_.id)
-    require(round_.state == "entering" and known, reconcile_rules.NOTHING_TO_EXPLAIN)
-    require(not reconcile_queries.explained(known), reconcile_rules.NOTHING_TO_EXPLAIN)
-    until = min(row.due_at for row in known)
+    differences = reconcile_queries.in_force(round_.id)
+    require(round_.state == "entering" and differences, reconcile_rules.NOTHING_TO_EXPLAIN)
+    require(not reconcile_queries.explained(differences), reconcile_rules.NOTHING_TO_EXPLAIN)
+    until = min(row.due_at for row in differences)
     if now >= until:
-        first = reconcile_queries.first_found(round_.id)
-        making_up.require_none_owed(first.opened_at, first.due_at, now)
+        first_difference = reconcile_queries.first_found(round_.id)
+        making_up.require_none_owed(first_difference.opened_at, first_difference.due_at, now)
     require(now < until, reconcile_rules.TOO_LATE, until=until)
-    require(all(words.get(row.pile, "").strip() for row in known), reconcile_rules.SAY_WHAT)
-    for row in known:
+    require(all(words.get(row.pile, "").strip() for row in differences), reconcile_rules.SAY_WHAT)
+    for row in differences:
         row.explanation = words[row.pile].strip()
         row.explained_by, row.explained_at = by.id, now
-    lines = [Line(row.pile, row.expected, row.actual) for row in known]
+    lines = [Line(row.pile, row.expected, row.actual) for row in differences]
     facts = _in_question(lines)
     journal.write_audit_entry(by, "round.explain", round_.ref, now, **facts)
-    own: dict[str, Any] = {
+    explanation_facts: dict[str, Any] = {
         "explained_by": mark_person_name(by.name),
-        "explanations": [{"explanation": mark_user_text(row.explanation), "pile": row.pile} for row in known],
+        "explanations": [
+            {"explanation": mark_user_text(row.explanation), "pile": row.pile} for row in differences
+        ],
     }
-    disclose_step(round_, "round.explained", EXPLAINED, now, own, **facts)
+    disclose_step(round_, "round.explained", EXPLAINED, now, explanation_facts, **facts)
 
 
 def note_overdue(by: Actor, round_: Round, step: str, until: datetime, now: datetime) -> None:
@@ -227,7 +234,7 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
     )
     missing, surplus = in_question(lines)
     verdict = judged(round_) if ahead is None else ahead
-    witness = _witness(verdict.witness)
+    example = _witness(verdict.witness)
     db.session.add(
         RoundProof(
             round_id=round_.id,
@@ -235,14 +242,14 @@ def prove(by: Actor, round_: Round, now: datetime, ahead: Verdict | None = None)
             surplus=surplus,
             could=verdict.could,
             exact=verdict.exact,
-            witness=canonical.dump(witness).decode() if witness else "",
+            witness=canonical.dump(example).decode() if example else "",
             at=now,
         )
     )
     facts = _in_question(lines)
     journal.write_audit_entry(by, "round.prove", round_.ref, now, **facts, could=verdict.could)
-    told: dict[str, Any] = {"could_change": verdict.could, "proven": verdict.exact, "if_so": witness}
-    disclose_step(round_, "round.proven", _judged(verdict), now, told, **facts)
+    verdict_facts: dict[str, Any] = {"could_change": verdict.could, "proven": verdict.exact, "if_so": example}
+    disclose_step(round_, "round.proven", _judged(verdict), now, verdict_facts, **facts)
     if not verdict.could:
         with batch_notifications():
             notifications.counted(queries.proposals_of(round_.id), round_, now)
@@ -255,19 +262,20 @@ def _judged(verdict: Verdict) -> str:
     return COULD if verdict.exact else NOT_EXCLUDED
 
 
-def _witness(found: Assignment | None) -> dict[str, Any] | None:
+def _witness(assignment: Assignment | None) -> dict[str, Any] | None:
     """Convert an example of how missing or surplus ballots could change the winners to its public dict: the
     supposed ballots, the number removed and the winners. None stays None.
     """
-    if found is None:
+    if assignment is None:
         return None
     return {
-        "removed": len(found.removed),
+        "removed": len(assignment.removed),
         "supposed": [
-            {"choices": list(one.projects), "points": [int(n) for n in one.points]} for one in found.added
+            {"choices": list(ballot.projects), "points": [int(amount) for amount in ballot.points]}
+            for ballot in assignment.added
         ],
-        "undecided": found.undecided,
-        "winners": list(found.winners),
+        "undecided": assignment.undecided,
+        "winners": list(assignment.winners),
     }
 
 

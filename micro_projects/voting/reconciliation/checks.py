@@ -24,54 +24,58 @@ def reconciled() -> Iterator[Finding]:
     without an explanation, or that was adopted with a discrepancy that could change a winner.
     """
     accounts, channels = _accounts(), _channels()
-    every = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id)
-    every = every.where(Round.opened_at.is_not(None), Round.imported.is_(False)).order_by(Round.id)
-    for round_, code in db.session.execute(every).all():
+    query = select(Round, SubjectRow.code).join(SubjectRow, SubjectRow.id == Round.id)
+    query = query.where(Round.opened_at.is_not(None), Round.imported.is_(False)).order_by(Round.id)
+    for round_, code in db.session.execute(query).all():
         marks, lines = channels[round_.id], accounts.get(round_.id, [])
         on_paper = marks["paper"]
         by_pile = {"sealed": marks.total() - on_paper, "paper": on_paper}
-        opened = (round_.ballots or 0) + round_.invalid
-        found = {line.pile: line for line in lines if line.pile != "sheets"}
-        if sum(line.actual for line in found.values()) != opened and (found or marks.total() != opened):
-            yield Finding(ONE_BALLOT, f"round {code}: {opened} ballots were opened, others were reconciled")
-        for pile, line in found.items():
+        opened_count = (round_.ballots or 0) + round_.invalid
+        ballot_piles = {line.pile: line for line in lines if line.pile != "sheets"}
+        if sum(line.actual for line in ballot_piles.values()) != opened_count and (
+            ballot_piles or marks.total() != opened_count
+        ):
+            yield Finding(
+                ONE_BALLOT, f"round {code}: {opened_count} ballots were opened, others were reconciled"
+            )
+        for pile, line in ballot_piles.items():
             if line.expected != by_pile[pile]:
                 yield Finding(
                     ONE_BALLOT, f"round {code}: {by_pile[pile]} marks, reconciled were {line.expected}"
                 )
-        differs = differing(lines)
-        if differs and not _settled(round_, differs):
+        discrepancies = differing(lines)
+        if discrepancies and not _settled(round_, discrepancies):
             yield Finding(ONE_BALLOT, f"round {code}: its ballots are not its marks, and nobody explained it")
-        if differs and round_.state == "adopted" and not _harmless(round_, differs):
+        if discrepancies and round_.state == "adopted" and not _harmless(round_, discrepancies):
             yield Finding(ONE_BALLOT, f"round {code}: adopted with a difference that could change a winner")
 
 
 def _accounts() -> dict[int, list[Line]]:
     """Return every round's stored expected and actual ballot counts, by round id."""
-    found: dict[int, list[Line]] = {}
+    by_round: dict[int, list[Line]] = {}
     for row in db.session.scalars(select(RoundAccount)):
-        found.setdefault(row.round_id, []).append(Line(row.pile, row.expected, row.actual))
-    return found
+        by_round.setdefault(row.round_id, []).append(Line(row.pile, row.expected, row.actual))
+    return by_round
 
 
 def _channels() -> defaultdict[int, Counter[str]]:
     """Count the voters marked as having voted, by round id and channel."""
     query = select(RollMark.round_id, RollMark.channel, func.count())
-    found: defaultdict[int, Counter[str]] = defaultdict(Counter)
+    counts: defaultdict[int, Counter[str]] = defaultdict(Counter)
     for round_id, channel, marks in db.session.execute(query.group_by(RollMark.round_id, RollMark.channel)):
-        found[round_id][channel] = marks
-    return found
+        counts[round_id][channel] = marks
+    return counts
 
 
-def _settled(round_: Round, differs: list[Line]) -> bool:
+def _settled(round_: Round, discrepancies: list[Line]) -> bool:
     """Return whether exactly these discrepancies are on record for the round and all have been explained."""
-    known = reconcile_queries.in_force(round_.id)
-    return reconcile_queries.same(known, differs) and reconcile_queries.explained(known)
+    differences = reconcile_queries.in_force(round_.id)
+    return reconcile_queries.same(differences, discrepancies) and reconcile_queries.explained(differences)
 
 
-def _harmless(round_: Round, differs: list[Line]) -> bool:
+def _harmless(round_: Round, discrepancies: list[Line]) -> bool:
     """Recompute from stored data whether these differences cannot change a winner."""
-    return not count_queries.could_change(round_, *in_question(differs)).could
+    return not count_queries.could_change(round_, *in_question(discrepancies)).could
 
 
 def beside_paper() -> Iterator[Finding]:

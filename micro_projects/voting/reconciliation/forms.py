@@ -11,7 +11,7 @@ from micro_projects.voting.reconciliation.rules import PILES
 from micro_projects.web.forms import Form, at_most, required
 
 _WRITE = _l("写明时间、地点和经过，是怎么发现的；不要写居民的姓名和选了什么。说明原文会公开。")
-_LABELS = {pile: _l(words) for pile, words in PILES.items()}
+_LABELS = {pile: _l(label) for pile, label in PILES.items()}
 
 
 class ExplainForm(Form):

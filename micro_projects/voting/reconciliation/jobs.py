@@ -31,28 +31,32 @@ EXPLAINING_REMIND = "round.explaining_remind"
 def to_reconcile(now: datetime) -> Iterator[Due]:
     """Yield the rounds ready to be reconciled: counts match or are explained, or turnout was too low to decrypt."""
     entering = reconcile_queries.entering()
-    known = reconcile_queries.known([one.round.id for one in entering if one.ready and not one.too_few])
-    for one in entering:
-        if one.too_few or (one.ready and _settled(one.round, known[one.round.id])):
-            yield Due(str(one.round.id), one.round.state_since)
+    differences = reconcile_queries.known(
+        [pending.round.id for pending in entering if pending.ready and not pending.too_few]
+    )
+    for pending in entering:
+        if pending.too_few or (pending.ready and _settled(pending.round, differences[pending.round.id])):
+            yield Due(str(pending.round.id), pending.round.state_since)
 
 
-def _settled(round_: Round, known: Sequence[RoundDifference]) -> bool:
-    """Return whether the `known` differences are all explained and still match the current counts.
+def _settled(round_: Round, differences: Sequence[RoundDifference]) -> bool:
+    """Return whether the `differences` differences are all explained and still match the current counts.
 
     The counts are queried only once everything is explained, to keep each scheduler run cheap.
     """
-    if not reconcile_queries.explained(known):
+    if not reconcile_queries.explained(differences):
         return False
-    return reconcile_queries.same(known, reconcile_queries.lines(round_))
+    return reconcile_queries.same(differences, reconcile_queries.lines(round_))
 
 
 def differing(now: datetime) -> Iterator[Due]:
     """Yield the rounds whose count differences are not those recorded, except rounds already published as overdue."""
-    ready = [one.round for one in reconcile_queries.entering() if one.ready and not one.too_few]
-    known = reconcile_queries.known([round_.id for round_ in ready])
+    ready = [
+        pending.round for pending in reconcile_queries.entering() if pending.ready and not pending.too_few
+    ]
+    differences = reconcile_queries.known([round_.id for round_ in ready])
     for round_ in ready:
-        rows = known[round_.id]
+        rows = differences[round_.id]
         if reconcile_queries.same(rows, reconcile_queries.lines(round_)):
             continue
         if not reconcile_queries.was_overdue(round_.id) and not reconcile_queries.sheets_awaited(round_, now):
@@ -61,49 +65,54 @@ def differing(now: datetime) -> Iterator[Due]:
 
 def entering_remind(now: datetime) -> Iterator[Due]:
     """Yield the rounds due a reminder that the paper entry deadline is near."""
-    soon = [(round_, at) for round_, at, until in _entering() if at <= now < until]
-    done = done_keys(ENTERING_REMIND) if soon else frozenset()
-    for round_, at in soon:
-        if str(round_.id) not in done:
+    due_soon = [(round_, at) for round_, at, deadline in _entering() if at <= now < deadline]
+    finished_keys = done_keys(ENTERING_REMIND) if due_soon else frozenset()
+    for round_, at in due_soon:
+        if str(round_.id) not in finished_keys:
             yield Due(str(round_.id), at)
 
 
 def entering_late(now: datetime) -> Iterator[Due]:
     """Yield the rounds that have missed the paper entry deadline."""
-    late = [(round_, until) for round_, _at, until in _entering() if until <= now]
-    done = done_keys(ENTERING_LATE) if late else frozenset()
-    for round_, until in late:
-        if str(round_.id) not in done:
-            yield Due(str(round_.id), until)
+    late = [(round_, deadline) for round_, _at, deadline in _entering() if deadline <= now]
+    finished_keys = done_keys(ENTERING_LATE) if late else frozenset()
+    for round_, deadline in late:
+        if str(round_.id) not in finished_keys:
+            yield Due(str(round_.id), deadline)
 
 
 def _entering() -> list[tuple[Round, datetime, datetime]]:
     """Return (round, reminder time, deadline) for each round whose paper ballots are still being entered."""
-    rounds = [one.round for one in reconcile_queries.entering() if not one.ready and not one.too_few]
+    rounds = [
+        pending.round for pending in reconcile_queries.entering() if not pending.ready and not pending.too_few
+    ]
     if not rounds:
         return []
     working_days = places.calendar()
-    untils = [(round_, paper_entry_queries.deadline(round_, working_days)) for round_ in rounds]
-    return [(round_, reconcile_queries.reminded_at(until, working_days), until) for round_, until in untils]
+    deadlines = [(round_, paper_entry_queries.deadline(round_, working_days)) for round_ in rounds]
+    return [
+        (round_, reconcile_queries.reminded_at(deadline, working_days), deadline)
+        for round_, deadline in deadlines
+    ]
 
 
 def explaining_remind(now: datetime) -> Iterator[Due]:
     """Yield the rounds due a reminder that the deadline for explaining a difference is near."""
-    waiting = list(_unexplained())
-    if not waiting:
+    unexplained = list(_unexplained())
+    if not unexplained:
         return
-    done, working_days = done_keys(EXPLAINING_REMIND), places.calendar()
-    for round_id, until in waiting:
-        at = reconcile_queries.reminded_at(until, working_days)
-        if at <= now < until and str(round_id) not in done:
+    finished_keys, working_days = done_keys(EXPLAINING_REMIND), places.calendar()
+    for round_id, deadline in unexplained:
+        at = reconcile_queries.reminded_at(deadline, working_days)
+        if at <= now < deadline and str(round_id) not in finished_keys:
             yield Due(str(round_id), at)
 
 
 def explaining_late(now: datetime) -> Iterator[Due]:
     """Yield the rounds that have missed the deadline for explaining a difference."""
-    for round_id, until in _unexplained():
-        if until <= now:
-            yield Due(f"{round_id}:{until.isoformat()}", until)
+    for round_id, deadline in _unexplained():
+        if deadline <= now:
+            yield Due(f"{round_id}:{deadline.isoformat()}", deadline)
 
 
 def _unexplained() -> Iterator[tuple[int, datetime]]:
@@ -124,10 +133,10 @@ def to_void(now: datetime) -> Iterator[Due]:
     or the decryption key is lost after closing; an earlier defeat does not prevent this. A lost-key motion is
     withdrawn once the key is back or no longer needed.
     """
-    for round_, moved in reconcile_queries.held():
-        yield Due(f"{round_.id}:{moved}", round_.state_since)
-    for round_, moved in reconcile_queries.keyless(now):
-        yield Due(f"{round_.id}:{moved}:key", round_.closes_at)
+    for round_, motion_count in reconcile_queries.held():
+        yield Due(f"{round_.id}:{motion_count}", round_.state_since)
+    for round_, motion_count in reconcile_queries.keyless(now):
+        yield Due(f"{round_.id}:{motion_count}:key", round_.closes_at)
     # Keyed by state, so that it runs once per state even if hosts disagree about the key.
     for round_ in reconcile_queries.key_found():
         yield Due(f"{round_.id}:{round_.state}:found", now)
@@ -174,17 +183,17 @@ def note_entering_late(due: Due, now: datetime) -> None:
 def note_explaining_late(due: Due, now: datetime) -> None:
     """Publish that the due round's explanation is overdue, unless an outage extends the deadline."""
     round_ = _round(due)
-    until = _to_explain_by(round_)
-    require_due(until <= now)
+    deadline = _to_explain_by(round_)
+    require_due(deadline <= now)
     if not reconcile_actions.lengthen(CLOCK_ACTOR, round_, now):
-        reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "explaining", until, now)
+        reconcile_actions.note_overdue(CLOCK_ACTOR, round_, "explaining", deadline, now)
 
 
 def _to_explain_by(round_: Round) -> datetime:
     """Return the deadline for explaining the round's discrepancies, aborting the job if none is outstanding."""
-    known = reconcile_queries.in_force(round_.id)
-    require_due(round_.state == "entering" and not reconcile_queries.explained(known))
-    return known[-1].due_at
+    differences = reconcile_queries.in_force(round_.id)
+    require_due(round_.state == "entering" and not reconcile_queries.explained(differences))
+    return differences[-1].due_at
 
 
 def prove(due: Due, now: datetime, ahead: Verdict) -> None:

@@ -37,8 +37,8 @@ def explain(round_: Round, until: datetime, now: datetime) -> None:
 
 def overdue(round_: Round, step: str, until: datetime, now: datetime) -> None:
     """Notify the workers, the moderator and the sub-district officer that `step` is overdue."""
-    words = build_message(OVERDUE, round=round_.code, step=step, until=until)
-    _tell(round_, ("worker", "moderator", "officer"), words, "", now)
+    message = build_message(OVERDUE, round=round_.code, step=step, until=until)
+    _tell(round_, ("worker", "moderator", "officer"), message, "", now)
 
 
 def void_moved(round_: Round, now: datetime) -> None:
@@ -51,7 +51,7 @@ def void_withdrawn(round_: Round, now: datetime) -> None:
     _tell(round_, ("moderator",), build_message(WITHDRAWN, round=round_.code), "", now)
 
 
-def _tell(round_: Round, roles: tuple[str, ...], words: Sentence, page: str, now: datetime) -> None:
+def _tell(round_: Round, roles: tuple[str, ...], message: Sentence, page: str, now: datetime) -> None:
     """Immediately notify the holders of `roles` in the round's area, linking to `page` under the round."""
-    told = {holder.person_id for holder in people.holders(round_.path, now, roles)}
-    send_notification(told, words, f"/rounds/{round_.code}{page}", now, at_once=True)
+    recipients = {holder.person_id for holder in people.holders(round_.path, now, roles)}
+    send_notification(recipients, message, f"/rounds/{round_.code}{page}", now, at_once=True)

@@ -65,28 +65,32 @@ def page(round_: Round) -> Page:
     """Build the reconciliation page's data for a round in any state."""
     entering = round_.state == "entering"
     finish = paper_queries.finish(round_.id)
-    waits = entering and finish is None and bool(queries.turnout(round_.id).get("paper"))
-    known = reconcile_queries.in_force(round_.id)
+    waits_for_paper = entering and finish is None and bool(queries.turnout(round_.id).get("paper"))
+    differences = reconcile_queries.in_force(round_.id)
     lines = reconcile_queries.account(round_.id)
-    if not lines and known:
-        lines = [Line(row.pile, row.expected, row.actual) for row in known]
+    if not lines and differences:
+        lines = [Line(row.pile, row.expected, row.actual) for row in differences]
     proof = reconcile_queries.proof(round_.id) if differing(lines) and round_.opened_at else None
-    out = entering and not (waits or finish or known) and paper_queries.account(round_.id).missing > 0
-    until = min((row.due_at for row in known), default=None)
-    if waits or out:
+    waits_for_sheets = (
+        entering
+        and not (waits_for_paper or finish or differences)
+        and paper_queries.account(round_.id).missing > 0
+    )
+    until = min((row.due_at for row in differences), default=None)
+    if waits_for_paper or waits_for_sheets:
         until = reconcile_queries.entering_until(round_)
-    said_by = [row.explained_by for row in known if row.explained_by]
+    explainer_ids = [row.explained_by for row in differences if row.explained_by]
     return Page(
         lines=lines,
         rows=[_row(line) for line in lines],
-        known=known,
-        said_by=people.names(said_by) if said_by else {},
+        known=differences,
+        said_by=people.names(explainer_ids) if explainer_ids else {},
         proof=proof,
         witness=_witness(round_, proof),
-        waits_for_paper=waits,
+        waits_for_paper=waits_for_paper,
         until=until,
         finish=finish,
-        waits_for_sheets=out,
+        waits_for_sheets=waits_for_sheets,
         void=round_.state == "void",
     )
 
@@ -113,48 +117,48 @@ def _witness(round_: Round, proof: RoundProof | None) -> dict[str, Any] | None:
     """Return display data for the example showing how a discrepancy could change the winners, or None."""
     if proof is None or not proof.witness:
         return None
-    found: Any = canonical.load(proof.witness.encode())
+    example: Any = canonical.load(proof.witness.encode())
     lines = queries.result(round_.id)
     titles = {line.project.code: line.project.title for line in lines}
     funded = {line.project.code for line in lines if line.allocation and line.allocation.funded}
-    would = set(found["winners"])
-    supposed: dict[str, int] = {}
-    for ballot in found["supposed"]:
+    supposed_winners = set(example["winners"])
+    supposed_ballots: dict[str, int] = {}
+    for ballot in example["supposed"]:
         name = "、".join(titles[code] for code in ballot["choices"])
-        supposed[name] = supposed.get(name, 0) + 1
+        supposed_ballots[name] = supposed_ballots.get(name, 0) + 1
     return {
-        "removed": found["removed"],
-        "supposed": supposed,
-        "undecided": found["undecided"],
-        "comes": [titles[code] for code in found["winners"] if code not in funded],
-        "goes": [titles[code] for code in sorted(funded - would)],
+        "removed": example["removed"],
+        "supposed": supposed_ballots,
+        "undecided": example["undecided"],
+        "comes": [titles[code] for code in example["winners"] if code not in funded],
+        "goes": [titles[code] for code in sorted(funded - supposed_winners)],
     }
 
 
 def difference(round_: Round, actor: Actor | None) -> Markup:
     """Render the round page's panel on a count difference, its explanation and its effect. Two queries."""
-    known = reconcile_queries.in_force(round_.id)
+    differences = reconcile_queries.in_force(round_.id)
     proof = reconcile_queries.proof(round_.id) if round_.opened_at else None
-    lines = [Line(row.pile, row.expected, row.actual) for row in known]
-    explained = reconcile_queries.explained(known)
-    may = actor is not None and actor.holds(EXPLAINERS, round_.path)
+    lines = [Line(row.pile, row.expected, row.actual) for row in differences]
+    explained = reconcile_queries.explained(differences)
+    may_explain = actor is not None and actor.holds(EXPLAINERS, round_.path)
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "voting/_reconcile.html",
             round=round_,
             rows=[_row(line) for line in lines],
             explained=explained,
-            overdue=any(row.overdue_at for row in known),
-            until=min(row.due_at for row in known),
+            overdue=any(row.overdue_at for row in differences),
+            until=min(row.due_at for row in differences),
             proof=proof,
-            may=may and not explained and round_.state == "entering",
+            may=may_explain and not explained and round_.state == "entering",
         )
     )
 
 
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return a worker's or moderator's tasks to explain count differences. One query."""
-    paths = [h.path for h in actor.holdings if h.role in EXPLAINERS]
+    paths = [holding.path for holding in actor.holdings if holding.role in EXPLAINERS]
     items = []
     if paths:
         for round_, until in reconcile_queries.to_explain().items():

@@ -50,13 +50,13 @@ def lines(round_: Round) -> list[Line]:
     marks = queries.turnout(round_.id)
     on_paper = marks.pop("paper", 0)
     query = select(func.count()).select_from(SealedBallot).where(SealedBallot.round_id == round_.id)
-    found = [Line("sealed", sum(marks.values()), db.session.scalar(query) or 0)]
+    piles = [Line("sealed", sum(marks.values()), db.session.scalar(query) or 0)]
     if "paper" in round_.channels.split():
         entered, sheets = paper_queries.entered(round_.id), paper_queries.account(round_.id)
-        ended = sheets.used + sheets.spoiled + sheets.returned
-        found.append(Line("paper", on_paper, entered.valid + entered.invalid))
-        found.append(Line("sheets", sheets.handed_out, ended))
-    return found
+        accounted_for = sheets.used + sheets.spoiled + sheets.returned
+        piles.append(Line("paper", on_paper, entered.valid + entered.invalid))
+        piles.append(Line("sheets", sheets.handed_out, accounted_for))
+    return piles
 
 
 def none_valid(round_: Round, found: Sequence[Line]) -> bool:
@@ -122,8 +122,8 @@ def same(rows: Sequence[RoundDifference], found: Sequence[Line]) -> bool:
     """Return whether the recorded ballot count discrepancies `rows` are exactly those in the current counts
     `found`.
     """
-    kept = {(row.pile, row.expected, row.actual) for row in rows}
-    return kept == {(line.pile, line.expected, line.actual) for line in differing(found)}
+    recorded = {(row.pile, row.expected, row.actual) for row in rows}
+    return recorded == {(line.pile, line.expected, line.actual) for line in differing(found)}
 
 
 def explained(rows: Sequence[RoundDifference]) -> bool:
@@ -138,8 +138,8 @@ def proof(round_id: int) -> RoundProof | None:
 
 def could_change(round_: Round) -> bool:
     """Return whether the stored verdict says that a difference could change a winner, or cannot rule it out."""
-    judged = proof(round_.id)
-    return judged is not None and judged.could
+    verdict = proof(round_.id)
+    return verdict is not None and verdict.could
 
 
 def may_be_adopted(round_: Round) -> bool:
@@ -148,8 +148,8 @@ def may_be_adopted(round_: Round) -> bool:
         return False
     if not differing(account(round_.id)):
         return True
-    judged = proof(round_.id)
-    return judged is not None and not judged.could
+    verdict = proof(round_.id)
+    return verdict is not None and not verdict.could
 
 
 # Deadlines
@@ -211,13 +211,13 @@ def entering() -> list[Entering]:
 
 def known(round_ids: Collection[int]) -> dict[int, list[RoundDifference]]:
     """Return the recorded ballot count discrepancies that are not superseded, by round id, in at most one query."""
-    found: dict[int, list[RoundDifference]] = {round_id: [] for round_id in round_ids}
+    by_round: dict[int, list[RoundDifference]] = {round_id: [] for round_id in round_ids}
     query = select(RoundDifference).where(
         RoundDifference.round_id.in_(round_ids), RoundDifference.superseded_at.is_(None)
     )
-    for row in db.session.scalars(query.order_by(RoundDifference.id)) if found else ():
-        found[row.round_id].append(row)
-    return found
+    for row in db.session.scalars(query.order_by(RoundDifference.id)) if by_round else ():
+        by_round[row.round_id].append(row)
+    return by_round
 
 
 def unproven() -> Sequence[Round]:
@@ -232,16 +232,16 @@ def held() -> Sequence[tuple[Round, int]]:
     """Return (round, number of earlier motions to void it) for rounds with no pending motion that can only be
     voided: a ballot count discrepancy could change a winner or went unexplained.
     """
-    could = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
-    return _unmoved(Round.state.in_(("entering", "counted")), or_(could, _overdue(Round.id)))
+    may_change_winners = exists().where(RoundProof.round_id == Round.id, RoundProof.could)
+    return _unmoved(Round.state.in_(("entering", "counted")), or_(may_change_winners, _overdue(Round.id)))
 
 
 def keyless(now: datetime) -> Sequence[tuple[Round, int]]:
     """Return (round, number of earlier motions) for rounds past closing with a lost key and no pending motion to
     void.
     """
-    over = _unmoved(Round.state.in_(("open", "entering", "reconciled")), Round.closes_at <= now)
-    return [(round_, moved) for round_, moved in over if keys.is_lost(round_)]
+    past_closing = _unmoved(Round.state.in_(("open", "entering", "reconciled")), Round.closes_at <= now)
+    return [(round_, motion_count) for round_, motion_count in past_closing if keys.is_lost(round_)]
 
 
 MOVED_FOR_KEY = Round.state.in_(rules.RUNNING) & exists().where(
@@ -255,15 +255,17 @@ MOVED_FOR_KEY = Round.state.in_(rules.RUNNING) & exists().where(
 
 def key_found() -> Sequence[Round]:
     """Return the rounds with a pending lost-key motion whose key is back or no longer needed."""
-    moved = db.session.scalars(select(Round).where(MOVED_FOR_KEY).order_by(Round.id)).all()
-    return [round_ for round_ in moved if not keys.is_lost(round_)]
+    rounds = db.session.scalars(select(Round).where(MOVED_FOR_KEY).order_by(Round.id)).all()
+    return [round_ for round_ in rounds if not keys.is_lost(round_)]
 
 
-def _unmoved(*which: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
+def _unmoved(*conditions: ColumnElement[bool]) -> Sequence[tuple[Round, int]]:
     """Return the matching rounds with no pending motion to void, each with its number of earlier such motions."""
-    moved = select(func.count()).select_from(VoidRequest).where(VoidRequest.round_id == Round.id)
-    waits = exists().where(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None))
-    query = select(Round, moved.correlate(Round).scalar_subquery()).where(*which, ~waits)
+    motion_count = select(func.count()).select_from(VoidRequest).where(VoidRequest.round_id == Round.id)
+    has_pending_motion = exists().where(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None))
+    query = select(Round, motion_count.correlate(Round).scalar_subquery()).where(
+        *conditions, ~has_pending_motion
+    )
     return [(row[0], row[1]) for row in db.session.execute(query.order_by(Round.id))]
 
 

@@ -56,9 +56,9 @@ def _page(round_: Round, form: ExplainForm | None, refused: Refused | None) -> A
     )
 
 
-def _figures(known: Sequence[RoundDifference]) -> str:
+def _figures(differences: Sequence[RoundDifference]) -> str:
     """Encode the discrepancies' counts as a page version, to detect changes before an explanation is saved."""
-    return " ".join(f"{row.pile}:{row.expected}:{row.actual}" for row in known)
+    return " ".join(f"{row.pile}:{row.expected}:{row.actual}" for row in differences)
 
 
 @bp.post("/rounds/<code>/reconciliation")
@@ -68,7 +68,7 @@ def explain(code: str) -> Any:
     round_, by = queries.round_or_404(code), get_actor()
     form = ExplainForm.asking([row.pile for row in reconcile_pages.page(round_).known])
 
-    def do(at: datetime) -> None:
+    def save_explanation(at: datetime) -> None:
         """Save the explanation, unless the discrepancies changed after the page was loaded."""
         permit(by, "round.explain", round_.place_id, round_.path)
         require_unchanged(_figures(reconcile_queries.in_force(round_.id)))
@@ -76,7 +76,7 @@ def explain(code: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        save_explanation,
         lambda refused: _page(round_, form, refused),
         url_for("voting.reconciliation", code=code),
         within=publish,

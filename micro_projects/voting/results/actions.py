@@ -97,10 +97,10 @@ def adopt(by: Actor, round_: Round, now: datetime) -> None:
     _adopted(by, round_, ADOPTED_BY_OFFICE if by_office else ADOPTED, now)
 
 
-def _adopted(by: Actor, round_: Round, words: str, now: datetime) -> None:
+def _adopted(by: Actor, round_: Round, msgid: str, now: datetime) -> None:
     """Publish that the round's result was adopted and emit the `result_adopted` hook."""
     winners, spent = _outcome(round_)
-    disclose_step(round_, "round.adopted", words, now, winners=winners, spent=spent)
+    disclose_step(round_, "round.adopted", msgid, now, winners=winners, spent=spent)
     voting_hooks.result_adopted.emit(round_, by, now)
 
 
@@ -127,14 +127,16 @@ def resolve_one(by: Actor, proposal_id: int, carried: bool, now: datetime) -> No
     require(MACHINE.can(round_.state, "resolve") and round_.resolve_by == "council", rules.NOT_COUNTED)
     lines = queries.result(round_.id)
     _, spent = _outcome(round_)
-    decided = sum(other.allocation is not None for other in lines)
-    taken = {other.project.exclusive_group for other in lines if other.allocation and other.allocation.funded}
-    excluded = bool(line.exclusive_group) and line.exclusive_group in taken
+    decided_count = sum(other.allocation is not None for other in lines)
+    taken_groups = {
+        other.project.exclusive_group for other in lines if other.allocation and other.allocation.funded
+    }
+    excluded = bool(line.exclusive_group) and line.exclusive_group in taken_groups
     funded = carried and not excluded and spent + line.cost <= round_.budget
-    db.session.add(Allocation(project_id=line.id, place=decided + 1, funded=funded, explanation=""))
+    db.session.add(Allocation(project_id=line.id, place=decided_count + 1, funded=funded, explanation=""))
     db.session.flush()
     count_actions.resolve(by, proposal_id, funded, round_, now)
-    if decided + 1 == len(lines):
+    if decided_count + 1 == len(lines):
         enrolment.finish(round_)
         journal.apply_transition(round_, MACHINE, "resolve", by=by, at=now)
         _adopted(by, round_, RESOLVED_WITH_OFFICE if _by_office(round_) else RESOLVED, now)
@@ -182,8 +184,8 @@ def void_decided(by: Actor, round_: Round, carried: bool, now: datetime) -> None
     request = void_queries.open_void_request(round_.id)
     require(request is not None, rules.UNKNOWN_GROUND)
     assert request is not None
-    second = void_queries.voided_before(round_.cycle_id) > 0
-    require(not (carried and second) or request.consented_at is not None, rules.NEEDS_CONSENT)
+    is_second_void = void_queries.voided_before(round_.cycle_id) > 0
+    require(not (carried and is_second_void) or request.consented_at is not None, rules.NEEDS_CONSENT)
     request.carried, request.decided_at = carried, now
     db.session.flush()
     if carried:
@@ -198,26 +200,28 @@ def void(by: Actor, round_: Round, ground: str, now: datetime) -> None:
     scheduler continues with `fix_void` and then deletes the sealed ballots and the key.
     """
     enrolment.finish(round_)
-    few = few_voted(round_)
-    if few and lacks_roots(round_):
+    has_few_ballots = few_voted(round_)
+    if has_few_ballots and lacks_roots(round_):
         fix_roots(round_)
     voting_hooks.round_voiding.emit(round_, by, now)
     journal.apply_transition(round_, MACHINE, "void", by=by, at=now, ground=ground)
     round_.void_ground = ground
-    if few:
+    if has_few_ballots:
         drop_sealed(round_)
-    words, faulty = _put_back(by, round_, now)
-    telling.voided(round_, words in (VOIDED, VOIDED_IN_PART), now)
+    outcome, unrewritten = _put_back(by, round_, now)
+    telling.voided(round_, outcome in (VOIDED, VOIDED_IN_PART), now)
     if until := roll_until(round_):
         notifications.put_roll_right(round_, until, now)
-    msgid = WITHOUT_VOTE.get(words, words) if round_.without_vote else words
-    told = build_message(msgid, round=round_.code, ground=rules.GROUNDS.get(ground, ground))
-    if faulty:
-        told = build_message(NOT_AGAIN, voided=told, codes=", ".join(one.code for one in faulty))
+    msgid = WITHOUT_VOTE.get(outcome, outcome) if round_.without_vote else outcome
+    message = build_message(msgid, round=round_.code, ground=rules.GROUNDS.get(ground, ground))
+    if unrewritten:
+        message = build_message(
+            NOT_AGAIN, voided=message, codes=", ".join(proposal.code for proposal in unrewritten)
+        )
     facts = {"round": round_.code, "ground": ground} | (roots(round_) if round_.sealed_root else {})
-    disclose_about(round_, "round.voided", told, at=now, facts=facts)
-    if faulty:
-        disclose_not_voted_again(faulty, now)
+    disclose_about(round_, "round.voided", message, at=now, facts=facts)
+    if unrewritten:
+        disclose_not_voted_again(unrewritten, now)
     voting_hooks.round_voided.emit(round_, by, now)
 
 
@@ -227,24 +231,34 @@ def _put_back(by: Actor, round_: Round, now: datetime) -> tuple[str, list[Propos
     Returns the message id for the log entry, and the proposals ended instead because they cannot be approved.
     """
     proposals = queries.proposals_of(round_.id)
-    excluded = group_queries.excluded([one.id for one in proposals if one.state == "not_funded"])
-    counted = [one for one in proposals if PROPOSAL.can(one.state, "void") and one.id not in excluded]
-    owing = never_rewritten([one.id for one in proposals])
+    excluded = group_queries.excluded(
+        [candidate.id for candidate in proposals if candidate.state == "not_funded"]
+    )
+    to_return = [
+        candidate
+        for candidate in proposals
+        if PROPOSAL.can(candidate.state, "void") and candidate.id not in excluded
+    ]
+    owing_rewrite = never_rewritten([candidate.id for candidate in proposals])
     with batch_notifications():
-        take_each(counted, "void", by=by, at=now, round=round_.code)
-        faulty = [one for one in proposals if one.state == "on_ballot" and one.id in owing]
-        _end(by, faulty, now)
-        again = sum(one.state == "on_ballot" for one in proposals)
-        in_doubt = again > 0 and lacks_money(round_)
+        take_each(to_return, "void", by=by, at=now, round=round_.code)
+        unrewritten = [
+            candidate
+            for candidate in proposals
+            if candidate.state == "on_ballot" and candidate.id in owing_rewrite
+        ]
+        _end(by, unrewritten, now)
+        returned_count = sum(candidate.state == "on_ballot" for candidate in proposals)
+        may_lack_money = returned_count > 0 and lacks_money(round_)
         for proposal in proposals:
             if proposal.state == "on_ballot":
-                notifications.again(proposal, round_, now, in_doubt=in_doubt)
+                notifications.again(proposal, round_, now, in_doubt=may_lack_money)
             elif proposal.id in excluded:
                 notifications.excluded(proposal, now)
-    if not again:
-        return VOIDED_FOR_GOOD, faulty
-    whole = again + len(faulty) == len(proposals)
-    return VOIDED_IN_DOUBT if in_doubt else VOIDED if whole else VOIDED_IN_PART, faulty
+    if not returned_count:
+        return VOIDED_FOR_GOOD, unrewritten
+    all_returned = returned_count + len(unrewritten) == len(proposals)
+    return VOIDED_IN_DOUBT if may_lack_money else VOIDED if all_returned else VOIDED_IN_PART, unrewritten
 
 
 def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> None:
@@ -252,25 +266,27 @@ def not_approvable(proposals: Sequence[Proposal], by: Actor, now: datetime) -> N
 
     If no proposal is left, publish and announce that the round is not repeated.
     """
-    frozen = in_standing_round([one.id for one in proposals])
-    if waiting := [one for one in proposals if one.id not in frozen]:
+    on_live_ballot = in_standing_round([proposal.id for proposal in proposals])
+    if waiting := [proposal for proposal in proposals if proposal.id not in on_live_ballot]:
         _end(by, waiting, now)
         disclose_not_voted_again(waiting, now)
         assert waiting[0].cycle_id is not None
-        last = queries.list_by_procedure(waiting[0].cycle_id, waiting[0].simplified)[-1]
-        if last.state == "void" and all(one.state != "on_ballot" for one in queries.proposals_of(last.id)):
-            words = build_message(NONE_LEFT, round=last.code)
-            disclose_about(last, rules.NOT_REPEATED, words, at=now, facts={"round": last.code})
-            telling.not_repeated(last, now)
+        last_round = queries.list_by_procedure(waiting[0].cycle_id, waiting[0].simplified)[-1]
+        if last_round.state == "void" and all(
+            proposal.state != "on_ballot" for proposal in queries.proposals_of(last_round.id)
+        ):
+            message = build_message(NONE_LEFT, round=last_round.code)
+            disclose_about(last_round, rules.NOT_REPEATED, message, at=now, facts={"round": last_round.code})
+            telling.not_repeated(last_round, now)
 
 
-def _end(by: Actor, faulty: Sequence[Proposal], now: datetime) -> None:
+def _end(by: Actor, unrewritten: Sequence[Proposal], now: datetime) -> None:
     """Mark as not funded the proposals that were never rewritten after an upheld objection, and notify their
     authors.
     """
     with batch_notifications():
-        take_each(faulty, "not_fund", by=by, at=now, holder=rules.COUNT)
-        for proposal in faulty:
+        take_each(unrewritten, "not_fund", by=by, at=now, holder=rules.COUNT)
+        for proposal in unrewritten:
             notifications.not_rewritten(proposal, now)
 
 
@@ -341,22 +357,22 @@ def _sentence(round_: Round) -> Sentence:
         "budget": round_.budget,
     }
     if round_.ballots is None:
-        few = _by_office(round_)
+        decided_by_office = _by_office(round_)
         return (
-            build_message(RESULT_WITH_OFFICE, **facts, few=few)
-            if few
+            build_message(RESULT_WITH_OFFICE, **facts, few=decided_by_office)
+            if decided_by_office
             else build_message(RESULT_COUNCIL, **facts)
         )
-    result = IN_HOUSEHOLDS[RESULT] if round_.unit == "household" else RESULT
-    return build_message(result, **facts, ballots=round_.ballots + round_.invalid, roll=round_.roll_size)
+    msgid = IN_HOUSEHOLDS[RESULT] if round_.unit == "household" else RESULT
+    return build_message(msgid, **facts, ballots=round_.ballots + round_.invalid, roll=round_.roll_size)
 
 
 def _facts(round_: Round, lines: Sequence[queries.ResultRow]) -> dict[str, Any]:
     """Return the public log facts for a round's result: turnout, discrepancies and each project's outcome."""
-    differs = reconcile_rules.differing(reconcile_queries.account(round_.id))
+    discrepancies = reconcile_rules.differing(reconcile_queries.account(round_.id))
     rule = {"rule": round_.rule} | ({"rule_by": "points"} if round_.in_points else {})
     return ({} if round_.ballots is None else rule) | {
-        "differences": [reconcile_rules.figures(line) for line in differs],
+        "differences": [reconcile_rules.figures(line) for line in discrepancies],
         "round": round_.code,
         "frozen_hash": round_.frozen_hash.hex(),
         "resolve_by": round_.resolve_by,

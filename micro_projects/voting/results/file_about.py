@@ -25,8 +25,8 @@ _MONEY = re.compile(r"\d{1,15}(\.\d{1,2})?")
 def meta(round_: Round) -> dict[str, str]:
     """Return the original META of an imported round's file."""
     value: dict[str, Any] = json.loads(round_.frozen_json)
-    found: dict[str, str] = value["meta"]
-    return found
+    metadata: dict[str, str] = value["meta"]
+    return metadata
 
 
 def about(round_: Round) -> dict[str, str]:
@@ -50,26 +50,28 @@ def _dated(round_: Round) -> dict[str, str]:
 
 def _ours(round_: Round) -> dict[str, str]:
     """Return the Pabulib metadata for a round held in this system, including its ballot limits."""
-    found = _dated(round_) | {"language": "zh", "min_length": "1"}
+    metadata = _dated(round_) | {"language": "zh", "min_length": "1"}
     if round_.form in ("approval", "ranked"):
-        found["max_length"] = str(round_.most)
+        metadata["max_length"] = str(round_.most)
     if round_.form == "budgeted":
-        found["max_sum_cost"] = round_.budget.plain()
+        metadata["max_sum_cost"] = round_.budget.plain()
     if round_.form == "points":
-        found["max_sum_points"] = str(round_.points)
-    return found
+        metadata["max_sum_points"] = str(round_.points)
+    return metadata
 
 
 def _imported(round_: Round) -> dict[str, str]:
     """Return an imported round's metadata: its file's valid values, with defaults for the rest."""
-    said = {key: value for key, value in meta(round_).items() if key in _KEPT and key in META_KEYS and value}
-    said = {
-        key: value for key, value in said.items() if key not in WHOLE or re.fullmatch(r"-?\d{1,9}", value)
+    declared = {
+        key: value for key, value in meta(round_).items() if key in _KEPT and key in META_KEYS and value
+    }
+    declared = {
+        key: value for key, value in declared.items() if key not in WHOLE or re.fullmatch(r"-?\d{1,9}", value)
     }
     for key in ("min_sum_cost", "max_sum_cost"):
-        if not _MONEY.fullmatch(said.get(key, "0")):
-            del said[key]
+        if not _MONEY.fullmatch(declared.get(key, "0")):
+            del declared[key]
     if meta(round_).get("vote_type") == "choose-1":
-        said |= {"min_length": "1", "max_length": "1"}
-    ours = {key: value for key, value in _dated(round_).items() if key not in DATES}
-    return ours | said | dates_of(meta(round_))
+        declared |= {"min_length": "1", "max_length": "1"}
+    defaults = {key: value for key, value in _dated(round_).items() if key not in DATES}
+    return defaults | declared | dates_of(meta(round_))

@@ -48,12 +48,16 @@ def records_csv(round_: Round) -> str:
     """Return the cast-vote records as CSV, sorted by random id: id, choices, points and receipt hash."""
     require_records(round_)
     out = io.StringIO()
-    rows = csv.writer(out, lineterminator="\n")
-    rows.writerow(["record_id", "choices", "points", *(["receipt"] if round_.receipts else [])])
+    writer = csv.writer(out, lineterminator="\n")
+    writer.writerow(["record_id", "choices", "points", *(["receipt"] if round_.receipts else [])])
     for id_, content in queries.records(round_.id):
-        read = record_content.read(content)
-        row = [id_, " ".join(read.ballot.projects), " ".join(str(n) for n in read.ballot.points)]
-        rows.writerow([*map(csv_file.quoted, row), *([read.receipt] if round_.receipts else [])])
+        parsed = record_content.read(content)
+        row = [
+            id_,
+            " ".join(parsed.ballot.projects),
+            " ".join(str(points) for points in parsed.ballot.points),
+        ]
+        writer.writerow([*map(csv_file.quoted, row), *([parsed.receipt] if round_.receipts else [])])
     return out.getvalue()
 
 
@@ -63,8 +67,8 @@ def records_pb(round_: Round, counted: Count | None = None) -> str:
     Raises `Refused` if the format cannot express it.
     """
     require_records(round_)
-    cast = [Cast(id_, record_content.ballot(content)) for id_, content in queries.records(round_.id)]
-    return write(counted or count_queries.counted(round_), file_about.about(round_), cast, unit=FEN)
+    records = [Cast(id_, record_content.ballot(content)) for id_, content in queries.records(round_.id)]
+    return write(counted or count_queries.counted(round_), file_about.about(round_), records, unit=FEN)
 
 
 def round_json(round_: Round, counted: Count | None = None) -> str:
@@ -74,9 +78,9 @@ def round_json(round_: Round, counted: Count | None = None) -> str:
     require_records(round_)
     records = []
     for id_, content in queries.records(round_.id):
-        read = record_content.read(content)
-        records.append(Record(id_, read.ballot, read.receipt))
-    more = {
+        parsed = record_content.read(content)
+        records.append(Record(id_, parsed.ballot, parsed.receipt))
+    extra_fields = {
         "round": round_.code,
         "frozen_hash": round_.frozen_hash.hex(),
         "frozen": json.loads(round_.frozen_json),
@@ -84,7 +88,7 @@ def round_json(round_: Round, counted: Count | None = None) -> str:
         "invalid": round_.invalid,
     }
     counted = counted or count_queries.counted(round_)
-    return write_json(counted, file_about.about(round_), records, unit=FEN, more=more)
+    return write_json(counted, file_about.about(round_), records, unit=FEN, more=extra_fields)
 
 
 def result_json(round_: Round) -> str:
@@ -120,9 +124,9 @@ def result_json(round_: Round) -> str:
 
 def explanations(lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
     """Return each project's stored explanation as a paragraph, by project code."""
-    kept = [line.allocation.explanation for line in lines if line.allocation]
-    known = [explaining.read(text) for text in kept if text]
-    return {project: said.text(told_) for project, told_ in told(known, said).items()}
+    stored = [line.allocation.explanation for line in lines if line.allocation]
+    parsed = [explaining.read(text) for text in stored if text]
+    return {project: said.text(sentences) for project, sentences in told(parsed, said).items()}
 
 
 def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> dict[str, str]:
@@ -130,20 +134,20 @@ def resolved(round_: Round, lines: Sequence[queries.ResultRow], said: Voice) -> 
 
     A project that could not be funded anyway gets that reason, whatever the vote.
     """
-    reasons, left = {}, round_.budget.fen
-    funded_of: dict[str, str] = {}
+    reasons, remaining = {}, round_.budget.fen
+    winner_by_group: dict[str, str] = {}
     by_office = decided_by_office([line.project.proposal_id for line in lines if line.project.proposal_id])
     for line in lines:
         project, group = line.project, line.project.exclusive_group
         if line.allocation and line.allocation.funded:
             reasons[project.code] = said.say(GRANTED if project.proposal_id in by_office else CARRIED)
-            left -= project.cost.fen
-            funded_of[group] = project.title
-        elif group and group in funded_of:
-            reasons[project.code] = said.say(RIVAL, other=funded_of[group])
-        elif project.cost.fen > left:
+            remaining -= project.cost.fen
+            winner_by_group[group] = project.title
+        elif group and group in winner_by_group:
+            reasons[project.code] = said.say(RIVAL, other=winner_by_group[group])
+        elif project.cost.fen > remaining:
             reasons[project.code] = said.say(
-                TOO_DEAR, left=said.money(left), cost=said.money(project.cost.fen)
+                TOO_DEAR, left=said.money(remaining), cost=said.money(project.cost.fen)
             )
         else:
             reasons[project.code] = said.say(DENIED if project.proposal_id in by_office else LOST)
@@ -161,9 +165,9 @@ def voice(translate: Translate, lines: Sequence[queries.ResultRow], money: type[
 def explained(round_: Round, counted: Count) -> str:
     """Return the binding Chinese explanation text: the counting method, then one line per project."""
     lines = queries.result(round_.id)
-    said = voice(str, lines)
-    head = how(counted, said, round_.frozen_hash.hex())
-    return "\n".join([head, *explanations(lines, said).values()])
+    formatter = voice(str, lines)
+    method_text = how(counted, formatter, round_.frozen_hash.hex())
+    return "\n".join([method_text, *explanations(lines, formatter).values()])
 
 
 Attachments = dict[str, tuple[str, bytes]]
@@ -197,9 +201,9 @@ def attachments(round_: Round) -> Attachments:
 
 def attached_to(notice: Notice) -> Attachments | None:
     """Return the unredacted result files of an earlier D3 notice for reuse, or None if it had none."""
-    parts = [one for one in notices.parts(notices.entry_of(notice)) if one.name in ATTACHED]
-    kept = {one.name: (one.media, one.body) for one in parts if one.body is not None}
-    return kept if parts else None
+    parts = [part for part in notices.parts(notices.entry_of(notice)) if part.name in ATTACHED]
+    unredacted = {part.name: (part.media, part.body) for part in parts if part.body is not None}
+    return unredacted if parts else None
 
 
 def export(round_: Round, format_: str) -> str:

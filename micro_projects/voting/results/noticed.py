@@ -44,12 +44,12 @@ def _of(round_id: int) -> Select[Notice, str | None, Outage | None]:
     """Build the query for a round's result notices (D3), newest first, with the names of redacted attachments and
     system outages not yet made up for.
     """
-    of_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
+    on_entry = and_(ContentPart.log_id == Notice.log_id, ContentPart.index == Notice.log_index)
     return (
         select(Notice, Nullable(ContentPart.name), Nullable(Outage))
         .select_from(Notice)
         .join(NoticeSubject, NoticeSubject.notice_id == Notice.id)
-        .outerjoin(ContentPart, and_(of_entry, ContentPart.body.is_(None)))
+        .outerjoin(ContentPart, and_(on_entry, ContentPart.body.is_(None)))
         .outerjoin(Outage, unaccounted())
         .where(NoticeSubject.subject_id == round_id, Notice.kind == "D3")
         .order_by(NoticeSubject.notice_id.desc())

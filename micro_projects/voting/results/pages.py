@@ -110,19 +110,19 @@ class Shown:
 
 def amount(round_: Round) -> Callable[[Number], Money]:
     """Return a function that converts an exact amount to the round's `Money` type, rounding down."""
-    money = amounts(round_.currency)
-    return lambda value: money(int(value))
+    money_type = amounts(round_.currency)
+    return lambda value: money_type(int(value))
 
 
 def shown(round_: Round) -> Shown:
     """Build the result page's data from the round's stored count."""
     lines = queries.result(round_.id)
-    voice = round_files.voice(_, lines, amounts(round_.currency))
-    rows = _rows(round_, lines, voice)
-    known = [row.plain for row in rows if row.plain]
-    named = [line.project.official for line in lines if line.project.official]
+    formatter = round_files.voice(_, lines, amounts(round_.currency))
+    rows = _rows(round_, lines, formatter)
+    explanations = [row.plain for row in rows if row.plain]
+    official_outcomes = [line.project.official for line in lines if line.project.official]
     threshold = explaining.figure(round_.least) if round_.least is not None else None
-    by_shares = any(plain.shares for plain in known)
+    by_shares = any(explanation.shares for explanation in explanations)
     return Shown(
         rows=rows,
         budget=amounts(round_.currency)(round_.budget.fen),
@@ -130,25 +130,29 @@ def shown(round_: Round) -> Shown:
         threshold=threshold,
         most=max([*(row.score for row in rows), threshold or 0, 1]),
         unit=_unit(round_),
-        how=_how(round_, known, voice),
-        ties=_ties(known, voice, by_shares),
-        agrees=not any(row.differs for row in rows) if named else None,
+        how=_how(round_, explanations, formatter),
+        ties=_ties(explanations, formatter, by_shares),
+        agrees=not any(row.differs for row in rows) if official_outcomes else None,
         by_shares=by_shares,
         rounds=[row for row in rows if row.funded] if by_shares else [],
     )
 
 
-def _rows(round_: Round, lines: Sequence[queries.ResultRow], voice: Voice) -> list[Row]:
+def _rows(round_: Round, lines: Sequence[queries.ResultRow], formatter: Voice) -> list[Row]:
     """Build the result table's rows: each project's rank, score, cumulative spending and explanation."""
-    money, rows, spent = amounts(round_.currency), [], 0
-    plains = {line.project.code: _plain(line) for line in lines}
-    winners = bought_in(plain for plain in plains.values() if plain)
-    resolved = {} if all(plains.values()) else round_files.resolved(round_, lines, voice)
+    money_type, rows, spent = amounts(round_.currency), [], 0
+    explanations = {line.project.code: _plain(line) for line in lines}
+    winners = bought_in(explanation for explanation in explanations.values() if explanation)
+    council_reasons = {} if all(explanations.values()) else round_files.resolved(round_, lines, formatter)
     for rank, line in enumerate(lines, start=1):
-        plain, cost = plains[line.project.code], line.project.cost.fen
+        explanation, cost = explanations[line.project.code], line.project.cost.fen
         funded = bool(line.allocation and line.allocation.funded)
-        said = sentences(plain, voice, winners) if plain else [resolved[line.project.code]]
-        before, spent = spent, spent + (cost if funded else 0)
+        texts = (
+            sentences(explanation, formatter, winners)
+            if explanation
+            else [council_reasons[line.project.code]]
+        )
+        spent_before, spent = spent, spent + (cost if funded else 0)
         rows.append(
             Row(
                 rank=rank,
@@ -156,29 +160,29 @@ def _rows(round_: Round, lines: Sequence[queries.ResultRow], voice: Voice) -> li
                 title=line.project.title,
                 url=_url(line),
                 score=explaining.figure(line.tally.score) if line.tally else 0,
-                cost=money(cost),
-                spent=money(spent),
+                cost=money_type(cost),
+                spent=money_type(spent),
                 funded=funded,
-                why=_without_name(said[0], line.project.title),
-                rest=tuple(said[1:]),
+                why=_without_name(texts[0], line.project.title),
+                rest=tuple(texts[1:]),
                 official=line.project.official or "",
-                plain=plain,
-                bar=_bar(round_, plain, before, cost, funded),
+                plain=explanation,
+                bar=_bar(round_, explanation, spent_before, cost, funded),
             )
         )
     return rows
 
 
-def _without_name(said: str, name: str) -> str:
+def _without_name(sentence: str, name: str) -> str:
     """Remove the project's name from the start of a sentence that is displayed below that name."""
-    rest = said.removeprefix(f"“{name}”").strip()
-    return said if rest == said else str(_("%(how_it_fared)s", how_it_fared=rest))
+    rest = sentence.removeprefix(f"“{name}”").strip()
+    return sentence if rest == sentence else str(_("%(how_it_fared)s", how_it_fared=rest))
 
 
 def _plain(line: queries.ResultRow) -> Explanation | None:
     """Return a result row's stored explanation, or None if the council decided."""
-    kept = line.allocation.explanation if line.allocation else ""
-    return explaining.read(kept) if kept else None
+    stored = line.allocation.explanation if line.allocation else ""
+    return explaining.read(stored) if stored else None
 
 
 def _url(line: queries.ResultRow) -> str:
@@ -188,19 +192,27 @@ def _url(line: queries.ResultRow) -> str:
     return str(url_for("proposals.proposal", code=line.project.code))
 
 
-def _bar(round_: Round, plain: Explanation | None, before: int, cost: int, funded: bool) -> Bar | None:
+def _bar(
+    round_: Round, explanation: Explanation | None, spent_before: int, cost: int, funded: bool
+) -> Bar | None:
     """Return a project's bar chart, or None if it has none.
 
     If it was funded or too expensive: earlier spending and its cost, against the budget. If unfunded under Equal
     Shares: its supporters' leftover and spent money, against its cost.
     """
-    shares = plain.shares if plain else None
+    shares = explanation.shares if explanation else None
     if shares is not None and not funded:
-        left = shares.money if shares.left is None else shares.left
-        return Bar(left, sum(part.amount for part in shares.spent), cost, cost * BEYOND) if cost else None
-    if funded or (plain and plain.outcome == "too_dear" and plain.remaining is not None):
+        remaining = shares.money if shares.left is None else shares.left
+        return (
+            Bar(remaining, sum(part.amount for part in shares.spent), cost, cost * BEYOND) if cost else None
+        )
+    if funded or (explanation and explanation.outcome == "too_dear" and explanation.remaining is not None):
         budget = round_.budget.fen
-        used = before if funded or not plain or plain.remaining is None else budget - plain.remaining
+        used = (
+            spent_before
+            if funded or not explanation or explanation.remaining is None
+            else budget - explanation.remaining
+        )
         return Bar(max(0, used), cost, budget, budget * BEYOND) if budget else None
     return None
 
@@ -210,19 +222,21 @@ def _unit(round_: Round) -> str:
     return _(" 分") if round_.in_points else ""
 
 
-def _ties(known: Sequence[Explanation], voice: Voice, by_shares: bool) -> list[str]:
+def _ties(explanations: Sequence[Explanation], formatter: Voice, by_shares: bool) -> list[str]:
     """Return a sentence for each tie that affected the winners."""
     return [
-        tie_sentence(tie, None if by_shares else plain.form, voice) for plain in known for tie in plain.ties
+        tie_sentence(tie, None if by_shares else explanation.form, formatter)
+        for explanation in explanations
+        for tie in explanation.ties
     ]
 
 
-def _how(round_: Round, known: Sequence[Explanation], voice: Voice) -> str:
+def _how(round_: Round, explanations: Sequence[Explanation], formatter: Voice) -> str:
     """Describe the round's counting rule, tie-breaking and frozen hash; empty if no ballots were counted."""
-    if round_.ballots is None or not known:
+    if round_.ballots is None or not explanations:
         return ""
-    first = known[0]
-    by = Method(
+    first = explanations[0]
+    method = Method(
         rule=round_.rule,
         tie_rule=first.tie_rule,
         form=first.form,
@@ -232,7 +246,7 @@ def _how(round_: Round, known: Sequence[Explanation], voice: Voice) -> str:
         overshoot=Fraction(round_.overshoot, 10_000),
         start=first.shares.start if first.shares else None,
     )
-    return how(by, voice, round_.frozen_hash.hex())
+    return how(method, formatter, round_.frozen_hash.hex())
 
 
 # One project's page
@@ -252,41 +266,44 @@ class One:
 
 def one(round_: Round, number: int) -> One:
     """Build the detailed explanation of the project ranked `number`. Raises `Refused` (404) if there is none."""
-    all_ = shown(round_)
-    row = require_found(next((row for row in all_.rows if row.rank == number), None), rules.NO_PLACE)
-    return One(row, _course(all_, row), *_money(round_, all_, row))
+    page = shown(round_)
+    row = require_found(next((row for row in page.rows if row.rank == number), None), rules.NO_PLACE)
+    return One(row, _course(page, row), *_money(round_, page, row))
 
 
-def _course(all_: Shown, row: Row) -> list[dict[str, Any]]:
+def _course(page: Shown, row: Row) -> list[dict[str, Any]]:
     """Compare a project's effective votes with the winner's in each Equal Shares round until its fate was decided."""
     shares = row.shares
     if shares is None:
         return []
-    told = []
-    for other in all_.rounds:
-        theirs = other.shares
-        if theirs is None or theirs.round is None or theirs.course != "bought":
+    rows = []
+    for winner in page.rounds:
+        winner_shares = winner.shares
+        if winner_shares is None or winner_shares.round is None or winner_shares.course != "bought":
             continue
-        own = shares.own[theirs.round - 1] if theirs.round <= len(shares.own) else None
-        told.append(
+        own_votes = shares.own[winner_shares.round - 1] if winner_shares.round <= len(shares.own) else None
+        rows.append(
             {
-                "round": _("第 %(round)s 轮", round=theirs.round),
-                "winner": other.title,
-                "theirs": votes(theirs.effective or 0),
-                "own": _("资金不足") if own is None else votes(own),
+                "round": _("第 %(round)s 轮", round=winner_shares.round),
+                "winner": winner.title,
+                "theirs": votes(winner_shares.effective or 0),
+                "own": _("资金不足") if own_votes is None else votes(own_votes),
             }
         )
-        if other is row or own is None or theirs.round == shares.taken:
+        if winner is row or own_votes is None or winner_shares.round == shares.taken:
             break
-    return told
+    return rows
 
 
-def _money(round_: Round, all_: Shown, row: Row) -> tuple[list[dict[str, Any]], Money | None]:
+def _money(round_: Round, page: Shown, row: Row) -> tuple[list[dict[str, Any]], Money | None]:
     """Return how a project's supporters spent their Equal Shares budget, and its total; ([], None) if unknown."""
-    shares, money = row.shares, amounts(round_.currency)
+    shares, money_type = row.shares, amounts(round_.currency)
     if shares is None or shares.left is None:
         return [], None
-    titles = {other.code: other.title for other in all_.rows}
+    titles = {other.code: other.title for other in page.rows}
     parts = [(titles[part.project], part.amount) for part in shares.spent]
-    lines = [{"what": what, "amount": money(int(n))} for what, n in [*parts, (_("还剩"), shares.left)]]
-    return lines, money(int(shares.money))
+    lines = [
+        {"what": label, "amount": money_type(int(value))}
+        for label, value in [*parts, (_("还剩"), shares.left)]
+    ]
+    return lines, money_type(int(shares.money))

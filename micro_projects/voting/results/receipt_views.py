@@ -57,25 +57,25 @@ def look_up(code: str) -> Any:
     round_files.require_records(round_)
     if not receipts.is_whole(form.code.data):
         return _page(round_, form, None, mistyped=True)
-    found = receipt_queries.record(round_.id, receipts.hash_of(form.code.data, form.word.data or ""))
-    return _page(round_, form, _shown(round_, found))
+    record = receipt_queries.record(round_.id, receipts.hash_of(form.code.data, form.word.data or ""))
+    return _page(round_, form, _shown(round_, record))
 
 
-def _shown(round_: Round, found: tuple[str, str] | None) -> dict[str, Any]:
+def _shown(round_: Round, record: tuple[str, str] | None) -> dict[str, Any]:
     """Return the template data for a ballot looked up by its receipt: the record id (empty if none was found) and
     the chosen titles with points.
     """
-    if found is None:
+    if record is None:
         return {"id": "", "lines": []}
-    id_, content = found
+    id_, content = record
     ballot = record_content.ballot(content)
     titles = {line.code: line.title for line in queries.projects(round_.id)}
     points = ballot.points or ("",) * len(ballot.projects)
     return {
         "id": id_,
         "lines": [
-            {"title": titles.get(code, code), "points": given}
-            for code, given in zip(ballot.projects, points, strict=True)
+            {"title": titles.get(code, code), "points": amount}
+            for code, amount in zip(ballot.projects, points, strict=True)
         ],
     }
 
@@ -104,28 +104,31 @@ def _page(
 @allow("round.mine")
 def mine() -> Any:
     """List the user's rounds, with whether and by which channel a ballot is recorded. Never shows its content."""
-    every = receipt_queries.recorded(get_actor().id)
+    participations = receipt_queries.recorded(get_actor().id)
     rows = [
         {
-            "title": f"{recorded.place} {pages.title_of(recorded.round)}",
-            "url": url_for("voting.round", code=recorded.round.code),
-            "closes": get_closing_time(recorded.round, context.now()),
-            "cast": bool(recorded.channel),
-            "state": pages.state_of(recorded.round),
-            "recorded": _recorded(recorded),
+            "title": f"{participation.place} {pages.title_of(participation.round)}",
+            "url": url_for("voting.round", code=participation.round.code),
+            "closes": get_closing_time(participation.round, context.now()),
+            "cast": bool(participation.channel),
+            "state": pages.state_of(participation.round),
+            "recorded": _recorded(participation),
         }
-        for recorded in every
+        for participation in participations
     ]
-    paper = any(one.round.on_paper and one.round.state == "open" for one in every)
-    return _unkept(render_template("voting/results/mine.html", rows=rows, paper=paper))
+    has_open_paper_round = any(
+        participation.round.on_paper and participation.round.state == "open"
+        for participation in participations
+    )
+    return _unkept(render_template("voting/results/mine.html", rows=rows, paper=has_open_paper_round))
 
 
-def _recorded(one: receipt_queries.Recorded) -> str:
+def _recorded(participation: receipt_queries.Recorded) -> str:
     """Describe whether a ballot is recorded for the voter or household, and through which channel."""
-    if not one.channel:
+    if not participation.channel:
         return str(_("没有"))
-    channel = _(rules.CHANNELS[one.channel])
-    if one.round.unit == "household":
+    channel = _(rules.CHANNELS[participation.channel])
+    if participation.round.unit == "household":
         return str(_("有，您或者家里人投的，%(channel)s", channel=channel))
     return str(_("有，%(channel)s", channel=channel))
 
@@ -135,17 +138,17 @@ def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
     if round_.imported or round_.resolve_by != "residents" or round_.state == "frozen":
         return None
     void = round_.state == "void"
-    find_ = not void and round_.receipts and round_files.records_public(round_)
+    can_look_up = not void and round_.receipts and round_files.records_public(round_)
     closed = round_.state in AFTER or (void and round_.closes_at <= round_.state_since)
-    mine_ = actor is not None and not void
-    if not (find_ or closed or mine_):
+    can_check_own = actor is not None and not void
+    if not (can_look_up or closed or can_check_own):
         return None
     return Markup(  # nosec B704 - a template of ours, escaped there
         render_template(
             "voting/results/_mine_panel.html",
             round=round_,
-            find=find_,
-            mine=mine_,
+            find=can_look_up,
+            mine=can_check_own,
             sampled=closed,
         )
     )
@@ -153,6 +156,6 @@ def panel(round_: Round, actor: Actor | None, now: Any) -> Markup | None:
 
 def _unkept(page: str, status: int = 200) -> Response:
     """Wrap HTML in a response that must not be cached."""
-    answer = Response(page, status, mimetype="text/html")
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+    response = Response(page, status, mimetype="text/html")
+    response.headers["Cache-Control"] = "no-store"
+    return response

@@ -31,26 +31,26 @@ def result(code: str) -> Any:
     """Show the round's result, with an explanation for each project."""
     round_ = queries.round_or_404(code)
     by_channel = queries.turnout(round_.id)
-    counted = round_.state in rules.COUNTED
-    posted = noticed.of(round_)
+    is_counted = round_.state in rules.COUNTED
+    result_notice = noticed.of(round_)
     return render_template(
         "voting/results/result.html",
         round=round_,
         title=pages.title_of(round_),
         pages=pages,
         crumbs=pages.breadcrumbs(round_),
-        counted=counted,
+        counted=is_counted,
         held=round_.state == "counted" and reconcile_queries.could_change(round_),
         amount=result_pages.amount(round_),
         at=now(),
         closes=get_closing_time(round_, now()),
-        shown=result_pages.shown(round_) if counted else None,
+        shown=result_pages.shown(round_) if is_counted else None,
         by_channel=by_channel,
         voted=sum(by_channel.values()),
-        notice=posted.notice,
-        owed=posted.notice and seems_over_after(posted.notice, posted.outages, now()),
+        notice=result_notice.notice,
+        owed=result_notice.notice and seems_over_after(result_notice.notice, result_notice.outages, now()),
         vote_owed=seems_closed(round_, now()),
-        withheld=posted.withheld,
+        withheld=result_notice.withheld,
         records=round_files.records_public(round_),
     )
 
@@ -62,10 +62,10 @@ def why(code: str, number: int) -> Any:
     round_ = queries.round_or_404(code)
     require(round_.state in rules.COUNTED, rules.NOT_COUNTED)
     noticed.require_public(round_, "explanations")
-    told = result_pages.one(round_, number)
-    here = [*pages.breadcrumbs(round_), (_("投票结果"), url_for("voting.result", code=code))]
+    detail = result_pages.one(round_, number)
+    crumbs = [*pages.breadcrumbs(round_), (_("投票结果"), url_for("voting.result", code=code))]
     return render_template(
-        "voting/results/why.html", round=round_, title=pages.title_of(round_), crumbs=here, told=told
+        "voting/results/why.html", round=round_, title=pages.title_of(round_), crumbs=crumbs, told=detail
     )
 
 
@@ -106,15 +106,15 @@ def _with(code: str, part: str) -> Round:
     return round_
 
 
-def _counted_anew(round_: Round, made: Callable[[Round], str], media: str, name: str) -> Response:
+def _counted_anew(round_: Round, render: Callable[[Round], str], media: str, name: str) -> Response:
     """Return a download whose generation recounts the round, under the concurrency limit."""
     round_files.require_records(round_)
     with concurrency_limit.acquire_slot():
-        return _file(made(round_), media, name)
+        return _file(render(round_), media, name)
 
 
 def _file(body: str, media: str, name: str) -> Response:
     """Return `body` as a download with this media type and file name."""
-    answer = Response(body, mimetype=media)
-    save_as(answer, name)
-    return answer
+    response = Response(body, mimetype=media)
+    save_as(response, name)
+    return response

@@ -60,8 +60,8 @@ def cast(
     the lock before closing.
     """
     permit(by, "ballot.cast", round_.place_id, round_.path)
-    mine = queries.mine_of(round_.id, by.id)
-    sealed = casting.seal(round_, mine, "web", ballot, word, now, sheet=sheet)
+    voter_status = queries.mine_of(round_.id, by.id)
+    sealed = casting.seal(round_, voter_status, "web", ballot, word, now, sheet=sheet)
     casting.write([sealed])
     journal.write_at_once([(by, "ballot.cast", round_.ref)], now)
     return sealed.receipt
@@ -83,32 +83,36 @@ def cast_all(sent: Sequence[Sent], now: datetime) -> list[receipts.Receipt | Ref
     """Cast a batch of web ballots with as few queries as one; return a receipt, None or `Refused` for each, in
     order.
     """
-    rounds = {code: queries.casting_of(code) for code in {one.code for one in sent}}
+    rounds = {code: queries.casting_of(code) for code in {submission.code for submission in sent}}
     voters = {
-        code: with_epochs(round_.id, {one.by.id for one in sent if one.code == code})
+        code: with_epochs(round_.id, {submission.by.id for submission in sent if submission.code == code})
         for code, round_ in rounds.items()
         if round_
     }
-    answers: list[receipts.Receipt | Refused | None] = []
+    results: list[receipts.Receipt | Refused | None] = []
     sealed: list[casting.Sealed] = []
-    acts: list[tuple[Actor, str, Subject]] = []
-    for one in sent:
+    audit_entries: list[tuple[Actor, str, Subject]] = []
+    for submission in sent:
         try:
-            round_ = require_found(rounds[one.code], rules.NO_ROUND)
-            permit(one.by, "ballot.cast", round_.place_id, round_.path)
-            mine, epoch = voters[one.code].get(one.by.id, (NOBODY, None))
-            require(one.epoch in (None, epoch), NOT_ALLOWED)
-            ballot = one.read(round_.form)
-            sealed.append(casting.seal(round_, mine, "web", ballot, one.word, now, sheet=one.sheet))
+            round_ = require_found(rounds[submission.code], rules.NO_ROUND)
+            permit(submission.by, "ballot.cast", round_.place_id, round_.path)
+            voter_status, epoch = voters[submission.code].get(submission.by.id, (NOBODY, None))
+            require(submission.epoch in (None, epoch), NOT_ALLOWED)
+            ballot = submission.read(round_.form)
+            sealed.append(
+                casting.seal(
+                    round_, voter_status, "web", ballot, submission.word, now, sheet=submission.sheet
+                )
+            )
         except Refused as refused:
-            answers.append(refused)
+            results.append(refused)
         else:
-            answers.append(sealed[-1].receipt)
-            acts.append((one.by, "ballot.cast", round_.ref))
+            results.append(sealed[-1].receipt)
+            audit_entries.append((submission.by, "ballot.cast", round_.ref))
     if sealed:
         casting.write(sealed)
-        journal.write_at_once(acts, now)
-    return answers
+        journal.write_at_once(audit_entries, now)
+    return results
 
 
 def open_round(by: Actor, round_: Round, now: datetime) -> None:
@@ -134,10 +138,10 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
     by_channel = queries.turnout(round_.id)
     voted = sum(by_channel.values())
     facts = {"roll": round_.roll_size, "voted": voted}
-    if later := after_outages(round_, now):
-        round_.closes_at = later
+    if new_closing := after_outages(round_, now):
+        round_.closes_at = new_closing
         journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts, reason="outage")
-        disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=later)
+        disclose_step(round_, "round.extended", MADE_UP, now, **facts, closes=new_closing)
         telling.longer(round_, now)
         notifications.leave_box_shut(round_, now)
         return
@@ -146,8 +150,8 @@ def close_round(by: Actor, round_: Round, now: datetime, ahead: Roots | None = N
         round_.extended_from = round_.closes_at
         round_.closes_at = rules.extended_until(round_.closes_at, round_.extension_days, now)
         journal.write_audit_entry(by, "round.extend", round_.ref, now, **facts)
-        words = EXTENDED if round_.min_turnout else EXTENDED_FOR_NONE
-        disclose_step(round_, "round.extended", words, now, **facts, closes=round_.closes_at)
+        msgid = EXTENDED if round_.min_turnout else EXTENDED_FOR_NONE
+        disclose_step(round_, "round.extended", msgid, now, **facts, closes=round_.closes_at)
         notifications.leave_box_shut(round_, now)
         return
     journal.apply_transition(round_, MACHINE, "close", by=by, at=now, **facts)
@@ -159,8 +163,8 @@ def fix_roots(round_: Round, ahead: Roots | None = None) -> None:
     """Store on the round the Merkle roots of who voted and of the encrypted ballots, before any ballot is
     decrypted. `ahead` is reused if still current.
     """
-    found = still(round_, ahead)
-    round_.mark_root, round_.sealed_root = found.marks, found.ballots
+    current_roots = still(round_, ahead)
+    round_.mark_root, round_.sealed_root = current_roots.marks, current_roots.ballots
     db.session.flush()
 
 
@@ -197,7 +201,7 @@ def disclose_step(
     kind: str,
     msgid: str,
     now: datetime,
-    machine: Mapping[str, str] | None = None,
+    extra_facts: Mapping[str, str] | None = None,
     /,
     **facts: Any,
 ) -> None:
@@ -205,15 +209,15 @@ def disclose_step(
 
     `machine` adds to or overrides the machine-readable facts.
     """
-    shown = {name: value for name, value in facts.items() if not isinstance(value, dict)}
+    message_params = {name: value for name, value in facts.items() if not isinstance(value, dict)}
     msgid = IN_HOUSEHOLDS.get(msgid, msgid) if round_.unit == "household" else msgid
-    plain = {name: _plain(value) for name, value in facts.items()}
+    serialized = {name: _plain(value) for name, value in facts.items()}
     disclose_about(
         round_,
         kind,
-        build_message(msgid, round=round_.code, **shown),
+        build_message(msgid, round=round_.code, **message_params),
         at=now,
-        facts={"round": round_.code, **plain, **(machine or {})},
+        facts={"round": round_.code, **serialized, **(extra_facts or {})},
     )
 
 

@@ -81,17 +81,17 @@ def require_ballot(terms: Terms, ballot: Ballot) -> Ballot:
 
 def _approval(terms: Terms, ballot: Ballot) -> Ballot:
     """Return an approval ballot in canonical form; raises `Refused` if it names too many projects."""
-    named = tuple(sorted(set(ballot.projects)))
-    require(len(named) <= terms.most, TOO_MANY, chosen=len(named), most=terms.most)
-    return Ballot(named)
+    codes = tuple(sorted(set(ballot.projects)))
+    require(len(codes) <= terms.most, TOO_MANY, chosen=len(codes), most=terms.most)
+    return Ballot(codes)
 
 
 def _budgeted(terms: Terms, ballot: Ballot) -> Ballot:
     """Return a budgeted ballot in canonical form; raises `Refused` if its projects exceed the budget."""
-    named = tuple(sorted(set(ballot.projects)))
-    cost = sum(terms.costs[code] for code in named)
+    codes = tuple(sorted(set(ballot.projects)))
+    cost = sum(terms.costs[code] for code in codes)
     require(cost <= terms.budget, OVER_BUDGET, cost=Money(cost), budget=Money(terms.budget))
-    return Ballot(named)
+    return Ballot(codes)
 
 
 def _ranked(terms: Terms, ballot: Ballot) -> Ballot:
@@ -104,13 +104,15 @@ def _ranked(terms: Terms, ballot: Ballot) -> Ballot:
 def _points(terms: Terms, ballot: Ballot) -> Ballot:
     """Return a points ballot in canonical form; raises `Refused` if its points are invalid, all zero or too many."""
     require(len(set(ballot.projects)) == len(ballot.projects) == len(ballot.points), WRONG_POINTS)
-    require(all(isinstance(n, int) and n >= 0 for n in ballot.points), WRONG_POINTS)
-    given = {code: n for code, n in zip(ballot.projects, ballot.points, strict=True) if n}
-    require(given, NOTHING_CHOSEN)
-    total = sum(given.values())
+    require(all(isinstance(points, int) and points >= 0 for points in ballot.points), WRONG_POINTS)
+    points_by_code = {
+        code: points for code, points in zip(ballot.projects, ballot.points, strict=True) if points
+    }
+    require(points_by_code, NOTHING_CHOSEN)
+    total = sum(points_by_code.values())
     require(total <= terms.points, TOO_MANY_POINTS, given=total, points=terms.points)
-    named = tuple(sorted(given))
-    return Ballot(named, tuple(given[code] for code in named))
+    codes = tuple(sorted(points_by_code))
+    return Ballot(codes, tuple(points_by_code[code] for code in codes))
 
 
 def ranked_as_typed(typed: Mapping[str, str]) -> Ballot:
@@ -118,24 +120,24 @@ def ranked_as_typed(typed: Mapping[str, str]) -> Ballot:
 
     Raises `Refused` for an invalid or repeated rank.
     """
-    places = {code: _number(text) for code, text in typed.items() if text.strip()}
-    wrong = [typed[code] for code, place in places.items() if not place]
-    require(not wrong, WRONG_PLACE, typed=wrong[0].strip()[:20] if wrong else "")
-    require(len(set(places.values())) == len(places), RANKED_TWICE)
-    return Ballot(tuple(sorted(places, key=lambda code: places[code] or 0)))
+    ranks = {code: _number(text) for code, text in typed.items() if text.strip()}
+    invalid = [typed[code] for code, rank in ranks.items() if not rank]
+    require(not invalid, WRONG_PLACE, typed=invalid[0].strip()[:20] if invalid else "")
+    require(len(set(ranks.values())) == len(ranks), RANKED_TWICE)
+    return Ballot(tuple(sorted(ranks, key=lambda code: ranks[code] or 0)))
 
 
 def points_as_typed(typed: Mapping[str, str]) -> Ballot:
     """Build a points ballot from project code → typed points, skipping blanks. Raises `Refused` for a non-integer."""
-    given = {code: _number(text) for code, text in typed.items() if text.strip()}
-    require(None not in given.values(), WRONG_POINTS)
-    return Ballot(tuple(given), tuple(points or 0 for points in given.values()))
+    points_by_code = {code: _number(text) for code, text in typed.items() if text.strip()}
+    require(None not in points_by_code.values(), WRONG_POINTS)
+    return Ballot(tuple(points_by_code), tuple(points or 0 for points in points_by_code.values()))
 
 
 def _number(text: str) -> int | None:
     """Parse a typed non-negative integer, including full-width digits; None if it is not one."""
-    plain = text.strip()
-    return int(plain) if plain.isdecimal() and len(plain) <= _DIGITS else None
+    stripped = text.strip()
+    return int(stripped) if stripped.isdecimal() and len(stripped) <= _DIGITS else None
 
 
 _DIGITS = 9

@@ -74,9 +74,9 @@ def seal(
     Raises `Refused` if it cannot be cast.
     """
     entry_id = _permitted(round_, mine, channel, now)
-    named = ballot_rules.require_ballot(queries.terms(round_), ballot)
+    normalized = ballot_rules.require_ballot(queries.terms(round_), ballot)
     receipt = receipts.new(word, _repeated(round_.id, entry_id, sheet)) if round_.receipts else None
-    content = record_content.Content(named, receipt.hash if receipt else "")
+    content = record_content.Content(normalized, receipt.hash if receipt else "")
     assert round_.public_key is not None
     payload = record_content.payload(round_.frozen_hash, content)
     sealed, salt = sealing.seal(round_.public_key, payload, round_.ballot_size), os.urandom(32)
@@ -91,7 +91,9 @@ def write(ballots: Iterable[Sealed]) -> None:
 
     Rows are written in voter order to avoid deadlocks.
     """
-    rows = [ballot._asdict() for ballot in sorted(ballots, key=lambda one: (one.round_id, one.entry_id))]
+    rows = [
+        ballot._asdict() for ballot in sorted(ballots, key=lambda sealed: (sealed.round_id, sealed.entry_id))
+    ]
     _put(RollMark, [_mark(row["round_id"], row["entry_id"], row["channel"]) for row in rows])
     _put(SealedBallot, [{name: row[name] for name in _SEALED} for row in rows])
 
@@ -144,11 +146,11 @@ def require_voter(round_: Round, entry_id: int, now: datetime) -> None:
     _permitted(round_, queries.mine(round_.id, entry_id), "paper", now)
 
 
-def _permitted(round_: Round | Casting, mine: Mine, channel: str, now: datetime) -> int:
+def _permitted(round_: Round | Casting, voter_status: Mine, channel: str, now: datetime) -> int:
     """Return the voter's roll entry id; raises `Refused` if voting is closed or they may not vote in this channel."""
     require_in_time(round_, now)
-    entry_id = require_found(mine.entry_id, rules.NOT_VOTER)
-    if refusal := rules.barred(round_.channels, channel, mine.channel):
+    entry_id = require_found(voter_status.entry_id, rules.NOT_VOTER)
+    if refusal := rules.barred(round_.channels, channel, voter_status.channel):
         raise Refused(refusal)
     return entry_id
 

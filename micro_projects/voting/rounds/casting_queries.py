@@ -120,15 +120,15 @@ def mine_of(round_id: int, person_id: int | None) -> Mine:
 
 def mine_of_each(round_id: int, person_ids: Iterable[int]) -> dict[int, Mine]:
     """Return the voting status of several people by person id, omitting those not on the round's roll."""
-    return {person_id: mine for person_id, (mine, _epoch) in with_epochs(round_id, person_ids).items()}
+    return {person_id: status for person_id, (status, _epoch) in with_epochs(round_id, person_ids).items()}
 
 
 def with_epochs(round_id: int, person_ids: Iterable[int]) -> dict[int, tuple[Mine, int | None]]:
     """Map each person on the round's roll to (voting status, session epoch); the epoch is None without an open
     account.
     """
-    asked = {"round_id": round_id, "person_ids": list(person_ids)}
-    rows = db.session.connection().execute(_MINE_OF_EACH, asked)
+    params = {"round_id": round_id, "person_ids": list(person_ids)}
+    rows = db.session.connection().execute(_MINE_OF_EACH, params)
     return {person_id: (Mine(True, channel, entry_id), epoch) for entry_id, channel, person_id, epoch in rows}
 
 
@@ -139,9 +139,9 @@ def voter_of(round_id: int, person_id: int) -> int | None:
     return mine_of(round_id, person_id).entry_id
 
 
-def _mine(asked: Executable, who: Mapping[str, int]) -> Mine:
+def _mine(query: Executable, params: Mapping[str, int]) -> Mine:
     """Run a voter lookup query and return the person's voting status, or `NOBODY` if it finds no row."""
-    row = db.session.connection().execute(asked, who).first()
+    row = db.session.connection().execute(query, params).first()
     return Mine(True, row[1], row[0]) if row else NOBODY
 
 

@@ -47,26 +47,26 @@ def read(unit: str, place_id: int, ahead: Listed | None = None) -> Listed:
 
     Returns the earlier snapshot `ahead` if no audit entry has been written since.
     """
-    since = seen.get_last_audit_id()
-    if ahead is not None and ahead.since == since:
+    last_audit_id = seen.get_last_audit_id()
+    if ahead is not None and ahead.since == last_audit_id:
         return ahead
-    said = cast(RollEntry.id, Text)
+    encoded = cast(RollEntry.id, Text)
     if unit == "household":
-        first = cast(func.min(RollEntry.id).over(partition_by=RollEntry.household), Text)
-        said = case((RollEntry.household == "", said), else_=said + ":" + first)  # type: ignore[assignment]
-    listed = (
-        select(RollEntry.id.op("/")(literal_column(str(PART))).label("part"), said.label("said"))
+        first_in_household = cast(func.min(RollEntry.id).over(partition_by=RollEntry.household), Text)
+        encoded = case((RollEntry.household == "", encoded), else_=encoded + ":" + first_in_household)  # type: ignore[assignment]
+    entries = (
+        select(RollEntry.id.op("/")(literal_column(str(PART))).label("part"), encoded.label("said"))
         .where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
         .subquery()
     )
-    query = select(listed.c.part, func.aggregate_strings(listed.c.said, " ")).group_by(listed.c.part)
+    query = select(entries.c.part, func.aggregate_strings(entries.c.said, " ")).group_by(entries.c.part)
     parts = {row[0]: row[1] for row in db.session.execute(query)}
-    return Listed(since, parts, sum(map(_voters, parts.values())))
+    return Listed(last_audit_id, parts, sum(map(_voters, parts.values())))
 
 
 def _voters(entries: str) -> int:
     """Count the voters in a serialised part of the roll, excluding members listed under another voter's entry."""
-    return sum(len(set(one.split(":"))) == 1 for one in entries.split())
+    return sum(len(set(entry.split(":"))) == 1 for entry in entries.split())
 
 
 def note(round_: Round, roll: Listed) -> None:
@@ -74,7 +74,7 @@ def note(round_: Round, roll: Listed) -> None:
     immediately.
     """
     bulk.insert_rows(
-        RoundEnrolment, "round_id part entries", [(round_.id, *one) for one in roll.parts.items()]
+        RoundEnrolment, "round_id part entries", [(round_.id, *part) for part in roll.parts.items()]
     )
     if round_.roll_size <= FEW:
         finish(round_)
@@ -86,19 +86,19 @@ def write_some(round_: Round) -> bool:
 
     A household votes under its lowest entry id, so that row is always written before its members'.
     """
-    here = RoundEnrolment.round_id == round_.id
-    query = select(RoundEnrolment.part, RoundEnrolment.entries).where(here).order_by(RoundEnrolment.part)
-    found = db.session.execute(query.limit(1)).first()
-    if found is None:
+    in_round = RoundEnrolment.round_id == round_.id
+    query = select(RoundEnrolment.part, RoundEnrolment.entries).where(in_round).order_by(RoundEnrolment.part)
+    batch = db.session.execute(query.limit(1)).first()
+    if batch is None:
         return False
-    entries = sorted(tuple(map(int, one.split(":"))) for one in found.entries.split())
+    entries = sorted(tuple(map(int, entry.split(":"))) for entry in batch.entries.split())
     bulk.insert_rows(
-        RoundVoter, "round_id entry_id", [(round_.id, one[0]) for one in entries if one[0] == one[-1]]
+        RoundVoter, "round_id entry_id", [(round_.id, entry[0]) for entry in entries if entry[0] == entry[-1]]
     )
     bulk.insert_rows(
-        RoundMember, "round_id entry_id voter_id", [(round_.id, *one) for one in entries if one[1:]]
+        RoundMember, "round_id entry_id voter_id", [(round_.id, *entry) for entry in entries if entry[1:]]
     )
-    db.session.execute(delete(RoundEnrolment).where(here, RoundEnrolment.part == found.part))
+    db.session.execute(delete(RoundEnrolment).where(in_round, RoundEnrolment.part == batch.part))
     return True
 
 
@@ -110,16 +110,16 @@ def finish(round_: Round) -> None:
 
 def require_whole(round_: Round) -> None:
     """Raise `Refused` (409) while the round's voter rows are only partly written."""
-    waits = select(RoundEnrolment.part).where(RoundEnrolment.round_id == round_.id).limit(1)
-    require(round_.state != "frozen" or db.session.scalar(waits) is None, UNDER_WAY)
+    pending_batch = select(RoundEnrolment.part).where(RoundEnrolment.round_id == round_.id).limit(1)
+    require(round_.state != "frozen" or db.session.scalar(pending_batch) is None, UNDER_WAY)
 
 
 def waiting() -> dict[int, int]:
     """Return, by round id, the number of voters in the snapshot whose rows are not yet written."""
-    found: dict[int, int] = {}
+    counts: dict[int, int] = {}
     for round_id, entries in db.session.execute(select(RoundEnrolment.round_id, RoundEnrolment.entries)):
-        found[round_id] = found.get(round_id, 0) + _voters(entries)
-    return found
+        counts[round_id] = counts.get(round_id, 0) + _voters(entries)
+    return counts
 
 
 def frozen_on(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
@@ -128,13 +128,18 @@ def frozen_on(person_id: int) -> dict[str, tuple[int, int, bool, bool]]:
     Each is (their roll entry id, the entry id it votes under, whether the ballot is shared with a household,
     whether it is cast).
     """
-    found = {}
+    rights = {}
     for entry in db.session.scalars(select(RollEntry).where(RollEntry.person_id == person_id)).all():
         for round_ in queries.of_place(entry.place_id, "frozen", "open"):
             require_whole(round_)
             member = db.session.get(RoundMember, (round_.id, entry.id))
-            mine = queries.mine(round_.id, member.voter_id if member else entry.id)
-            if mine.entry_id:
-                shared = people_of(round_.id, [mine.entry_id]) != [person_id]
-                found[round_.code] = (entry.id, mine.entry_id, shared, mine.channel is not None)
-    return found
+            voter_status = queries.mine(round_.id, member.voter_id if member else entry.id)
+            if voter_status.entry_id:
+                shared = people_of(round_.id, [voter_status.entry_id]) != [person_id]
+                rights[round_.code] = (
+                    entry.id,
+                    voter_status.entry_id,
+                    shared,
+                    voter_status.channel is not None,
+                )
+    return rights

@@ -26,10 +26,10 @@ _AT_ONCE = 10_000
 
 def row_of(round_id: Any, entry_id: Any) -> ColumnElement[int]:
     """Return a SQL expression for the entry id under which `entry_id` votes: its household's, else its own."""
-    shared = select(RoundMember.voter_id).where(
+    household_voter = select(RoundMember.voter_id).where(
         RoundMember.round_id == round_id, RoundMember.entry_id == entry_id
     )
-    return func.coalesce(shared.correlate_except(RoundMember).scalar_subquery(), entry_id)
+    return func.coalesce(household_voter.correlate_except(RoundMember).scalar_subquery(), entry_id)
 
 
 def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
@@ -37,8 +37,8 @@ def channel_of(round_id: Any, voter_id: Any) -> ColumnElement[str]:
 
     It is a per-row lookup, because a join is as fast only while PostgreSQL's statistics are current.
     """
-    marked = select(RollMark.channel).where(RollMark.round_id == round_id, RollMark.entry_id == voter_id)
-    return marked.correlate_except(RollMark).scalar_subquery()
+    query = select(RollMark.channel).where(RollMark.round_id == round_id, RollMark.entry_id == voter_id)
+    return query.correlate_except(RollMark).scalar_subquery()
 
 
 _OWN = get_alias(RollEntry, "own in a household")
@@ -49,24 +49,28 @@ VOTES = _JOINED.correlate_except(_OWN).scalar_subquery().is_(None)
 
 def of_its_place(round_id: int) -> ColumnElement[bool]:
     """Return a SQL condition that a `RollEntry` is in the round's community, so that PostgreSQL skips other rolls."""
-    here = select(SubjectRow.place_id).where(SubjectRow.id == round_id).correlate(None)
-    return RollEntry.place_id == here.scalar_subquery()
+    place_id = select(SubjectRow.place_id).where(SubjectRow.id == round_id).correlate(None)
+    return RollEntry.place_id == place_id.scalar_subquery()
 
 
 def people_of(round_id: int, entry_ids: Iterable[int]) -> list[int]:
     """Return the ids of everyone who may cast these voters' ballots, including household members, for
     notifications.
     """
-    entries, row = list(entry_ids), row_of(round_id, RollEntry.id)
+    entries, voter_id = list(entry_ids), row_of(round_id, RollEntry.id)
     people: dict[int, int] = {}
     for start in range(0, len(entries), _AT_ONCE):
-        some = entries[start : start + _AT_ONCE]
-        lives = select(RoundMember.entry_id).where(
-            RoundMember.round_id == round_id, RoundMember.voter_id.in_(some)
+        batch = entries[start : start + _AT_ONCE]
+        member_entries = select(RoundMember.entry_id).where(
+            RoundMember.round_id == round_id, RoundMember.voter_id.in_(batch)
         )
-        own = select(RollEntry.id).where(RollEntry.id.in_(some)).correlate(None)
-        either = own.union(lives)  # With OR instead of UNION, PostgreSQL scans the whole district's roll.
-        query = select(RollEntry.id, RollEntry.person_id).where(RollEntry.id.in_(either), row.in_(some))
+        own_entries = select(RollEntry.id).where(RollEntry.id.in_(batch)).correlate(None)
+        all_entries = own_entries.union(
+            member_entries
+        )  # With OR instead of UNION, PostgreSQL scans the whole district's roll.
+        query = select(RollEntry.id, RollEntry.person_id).where(
+            RollEntry.id.in_(all_entries), voter_id.in_(batch)
+        )
         people.update(db.session.execute(query).all())
     return [people[entry] for entry in sorted(people)]
 
@@ -81,25 +85,30 @@ def who_stayed(round_id: int, voter_ids: Collection[int]) -> dict[int, RollEntry
         .where(RoundMember.round_id == round_id, RoundMember.voter_id.in_(voter_ids))
         .where(RollEntry.removed_at.is_(None))
     )
-    homes: dict[int, list[RollEntry]] = {}
+    members_by_voter: dict[int, list[RollEntry]] = {}
     for voter, entry in db.session.execute(query):
-        homes.setdefault(voter, []).append(entry)
-    apart = any(len({one.household for one in home}) > 1 for home in homes.values())
-    moved = _moved_since_freezing(round_id) if apart else set()
-    return {voter: min(home, key=lambda one: (one.id in moved, one.id)) for voter, home in homes.items()}
+        members_by_voter.setdefault(voter, []).append(entry)
+    is_split = any(len({member.household for member in members}) > 1 for members in members_by_voter.values())
+    moved = _moved_since_freezing(round_id) if is_split else set()
+    return {
+        voter: min(members, key=lambda member: (member.id in moved, member.id))
+        for voter, members in members_by_voter.items()
+    }
 
 
 def _moved_since_freezing(round_id: int) -> set[int]:
     """Return the ids of roll entries whose household changed since freezing, from the audit trail; the roll has no
     history.
     """
-    own = (JournalEntry.subject_id == round_id, JournalEntry.subject_kind == "round")
-    frozen = db.session.scalar(select(JournalEntry.id).where(*own).order_by(JournalEntry.id).limit(1)) or 0
+    conditions = (JournalEntry.subject_id == round_id, JournalEntry.subject_kind == "round")
+    freeze_audit_id = (
+        db.session.scalar(select(JournalEntry.id).where(*conditions).order_by(JournalEntry.id).limit(1)) or 0
+    )
     query = select(JournalEntry.facts).where(
         # Uses the index to skip votes and all other entries with a subject.
         JournalEntry.subject_id.is_(None),
-        JournalEntry.id > frozen,
+        JournalEntry.id > freeze_audit_id,
         JournalEntry.act == "people.mend_resident",
     )
-    mended = map(json.loads, db.session.scalars(query))
-    return {one["entry"] for one in mended if {"household", MOVED} & set(one.get("what", ()))}
+    corrections = map(json.loads, db.session.scalars(query))
+    return {facts["entry"] for facts in corrections if {"household", MOVED} & set(facts.get("what", ()))}

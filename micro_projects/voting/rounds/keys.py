@@ -79,12 +79,12 @@ def _may_be(file: Path, public_key: bytes) -> bool:
     An unreadable file does not count as lost.
     """
     try:
-        kept = file.read_bytes()
+        key_bytes = file.read_bytes()
     except FileNotFoundError:
         return False
     except PermissionError:
         return True
-    return len(kept) == PrivateKey.SIZE and bytes(PrivateKey(kept).public_key) == public_key
+    return len(key_bytes) == PrivateKey.SIZE and bytes(PrivateKey(key_bytes).public_key) == public_key
 
 
 def _end(round_: Round) -> Path:

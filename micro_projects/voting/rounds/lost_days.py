@@ -23,10 +23,10 @@ def after_outages(round_: Round, now: datetime) -> datetime | None:
     """
     if round_.extended_from is not None or keys.is_lost(round_):
         return None
-    late = timedelta(days=keeper_queries.late_days(round_))
+    delay = timedelta(days=keeper_queries.late_days(round_))
     closes = datetime.fromisoformat(json.loads(round_.frozen_json)["closes_at"])
-    days = rules.EveryDay({}, frozenset(), frozenset(), ZONE, "")
-    return making_up.later_end(round_.opens_at + late, closes + late, now, days)
+    calendar = rules.EveryDay({}, frozenset(), frozenset(), ZONE, "")
+    return making_up.later_end(round_.opens_at + delay, closes + delay, now, calendar)
 
 
 def seems_closed(round_: Round | Casting, now: datetime) -> bool:

@@ -96,32 +96,32 @@ def deferred(proposal: Proposal, standing: Standing, now: datetime, *, no_list: 
     if standing.excluded:
         excluded(proposal, now)
         return
-    why = [build_message(told) for kind, told in LACKS.items() if kind not in standing.conditions]
+    reasons = [build_message(msgid) for kind, msgid in LACKS.items() if kind not in standing.conditions]
     if not standing.gate:
-        why.append(build_message(HELD))
+        reasons.append(build_message(HELD))
     if not standing.same_text:
-        why.append(build_message(NEWER))
+        reasons.append(build_message(NEWER))
     url = f"/proposals/{proposal.code}"
-    text = build_message(NO_LIST if no_list else DEFERRED, title=proposal.title, why=why)
+    text = build_message(NO_LIST if no_list else DEFERRED, title=proposal.title, why=reasons)
     send_notification([proposal.author_id], text, url, now, at_once=True)
 
 
 def on_ballot(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
     """Notify each author that their proposal is in a newly frozen round."""
     url = _url(round_)
-    council = round_.resolve_by == "council"
-    for p in proposals:
+    by_council = round_.resolve_by == "council"
+    for proposal in proposals:
         text = (
-            build_message(TO_COUNCIL, title=p.title)
-            if council
+            build_message(TO_COUNCIL, title=proposal.title)
+            if by_council
             else build_message(
                 ON_BALLOT,
-                title=p.title,
+                title=proposal.title,
                 opens={"moment": round_.opens_at.isoformat()},
                 closes=round_.closes_at,
             )
         )
-        send_notification([p.author_id], text, url, now)
+        send_notification([proposal.author_id], text, url, now)
 
 
 def counted(proposals: Sequence[Proposal], round_: Round, now: datetime) -> None:
@@ -155,9 +155,9 @@ def again(proposal: Proposal, round_: Round, now: datetime, *, in_doubt: bool = 
     send_notification([proposal.author_id], text, _url(round_), now)
 
 
-def _as_resolved(text: str, round_: Round) -> str:
+def _as_resolved(msgid: str, round_: Round) -> str:
     """Return the message id, or its council variant if the council decided the round."""
-    return BY_COUNCIL[text] if round_.resolve_by == "council" else text
+    return BY_COUNCIL[msgid] if round_.resolve_by == "council" else msgid
 
 
 def _url(round_: Round, page: str = "") -> str:

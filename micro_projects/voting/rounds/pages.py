@@ -23,11 +23,11 @@ def amounts(currency: str) -> type[Money]:
     if currency == "CNY":
         return Money
 
-    def shown(self: Money) -> str:
+    def format_amount(self: Money) -> str:
         """Format the amount with the round's currency code instead of the yuan sign."""
         return f"{Money.__str__(self).replace('¥', '')} {currency}"
 
-    return type(f"Money{currency}", (Money,), {"__str__": shown, "__slots__": ()})
+    return type(f"Money{currency}", (Money,), {"__str__": format_amount, "__slots__": ()})
 
 
 def title_of(round_: Round) -> str:
@@ -50,18 +50,23 @@ def waits_for_review(until: datetime) -> str:
     """Return the sentence explaining that a repeat round is waiting, until `until`, for a review that may release
     money.
     """
-    said = _(
+    text = _(
         "剩下的钱不够办任何一件；等不予审定的提案复议有了结果，再定是否重新表决。"
         "最迟等到%(until)s，那时钱还不够，就不再表决。",
         until=last_minute(until),
     )
-    return str(said)
+    return str(text)
 
 
 def turnout_parts(by_channel: Mapping[str, int], channels: str = "web") -> list[tuple[str, int, int]]:
     """Return (label, voters, colour index) for each allowed or used channel, for the turnout bar."""
-    used = [c for c in CHANNELS if by_channel.get(c) or c in channels.split()]
-    return [(_(CHANNELS[c]), by_channel.get(c, 0), min(n, 3)) for n, c in enumerate(used, start=1)]
+    visible_channels = [
+        channel for channel in CHANNELS if by_channel.get(channel) or channel in channels.split()
+    ]
+    return [
+        (_(CHANNELS[channel]), by_channel.get(channel, 0), min(number, 3))
+        for number, channel in enumerate(visible_channels, start=1)
+    ]
 
 
 def percent_of(voted: int, roll: int) -> str:
@@ -81,12 +86,12 @@ def turnout_words(round_: Round, voted: int) -> str:
 def breadcrumbs(round_: Round) -> list[tuple[str, str]]:
     """Return the (label, URL) breadcrumbs for the community, cycle and round."""
     place = queries.place_of(round_)
-    found = [(get_place_name(place), f"/c/{place.code}")]
+    crumbs = [(get_place_name(place), f"/c/{place.code}")]
     if round_.cycle_id is not None:
         year = round_.code.removeprefix(f"{place.code}-").split("-")[0]
-        found.append((format_period(year), f"/c/{place.code}/{year}"))
-    found.append((title_of(round_), url_for("voting.round", code=round_.code)))
-    return found
+        crumbs.append((format_period(year), f"/c/{place.code}/{year}"))
+    crumbs.append((title_of(round_), url_for("voting.round", code=round_.code)))
+    return crumbs
 
 
 def is_dated(at: datetime) -> bool:

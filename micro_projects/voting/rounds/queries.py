@@ -127,7 +127,7 @@ def of_cycle(cycle_id: int) -> Sequence[Round]:
 
 def list_by_procedure(cycle_id: int, simplified: bool) -> list[Round]:
     """Return a cycle's simplified or standard rounds, oldest first."""
-    return [one for one in of_cycle(cycle_id) if one.simplified == simplified]
+    return [round_ for round_ in of_cycle(cycle_id) if round_.simplified == simplified]
 
 
 def select_simplified(round_id: SQLColumnExpression[int]) -> SQLColumnExpression[bool]:
@@ -171,8 +171,8 @@ def next_number(place_id: int, cycle_id: int | None) -> int:
     round.
     """
     query = select(func.max(Round.number)).join(SubjectRow, SubjectRow.id == Round.id)
-    same = SubjectRow.cycle_id.is_(None) if cycle_id is None else SubjectRow.cycle_id == cycle_id
-    return (db.session.scalar(query.where(SubjectRow.place_id == place_id, same)) or 0) + 1
+    same_cycle = SubjectRow.cycle_id.is_(None) if cycle_id is None else SubjectRow.cycle_id == cycle_id
+    return (db.session.scalar(query.where(SubjectRow.place_id == place_id, same_cycle)) or 0) + 1
 
 
 def place_of(round_: Round) -> Place:
@@ -194,15 +194,15 @@ def _select_projects(round_id: int) -> Select[RoundProject]:
 
 def turnout(round_id: int) -> dict[str, int]:
     """Return the number of voters by channel, omitting unused channels. This is public at all times."""
-    counted = db.session.execute(*_turnout(round_id)).one()._asdict()
-    return {channel: voted for channel, voted in counted.items() if voted}
+    counts = db.session.execute(*_turnout(round_id)).one()._asdict()
+    return {channel: voted for channel, voted in counts.items() if voted}
 
 
 @built_once
 def _turnout(round_id: int) -> Executable:
     """Build the turnout query with filtered counts; GROUP BY would make SQLite sort all the marks."""
-    each = (func.count().filter(RollMark.channel == one).label(one) for one in sorted(CHANNELS))
-    return select(*each).where(RollMark.round_id == round_id)
+    counts = (func.count().filter(RollMark.channel == channel).label(channel) for channel in sorted(CHANNELS))
+    return select(*counts).where(RollMark.round_id == round_id)
 
 
 def proposals_of(round_id: int) -> Sequence[Proposal]:
@@ -390,12 +390,14 @@ def for_desk(
     """Return (round, pending motion to void) for rounds under these area paths that are running or were voided
     after `since`.
     """
-    lately = (Round.state == "void") & (Round.state_since > since) if since else false()
+    recently_voided = (Round.state == "void") & (Round.state_since > since) if since else false()
     query = (
         select(Round, VoidRequest)
         .join(SubjectRow, SubjectRow.id == Round.id)
         .outerjoin(VoidRequest, and_(VoidRequest.round_id == Round.id, VoidRequest.carried.is_(None)))
-        .where(Round.state.in_(RUNNING) | lately, ~Round.imported, in_or_below(SubjectRow.path, paths))
+        .where(
+            Round.state.in_(RUNNING) | recently_voided, ~Round.imported, in_or_below(SubjectRow.path, paths)
+        )
         .order_by(Round.id)
     )
     return [(row[0], row[1]) for row in db.session.execute(query)]
@@ -403,18 +405,18 @@ def for_desk(
 
 def need_not_vote(round_id: int, entries: Sequence[int]) -> set[int]:
     """Return the given roll entry ids that need no reminder: they or their household voted, or they have no vote."""
-    waiting = db.session.scalars(*_select_need_not_vote(round_id, entries))
-    return set(entries) - set(waiting)
+    yet_to_vote = db.session.scalars(*_select_need_not_vote(round_id, entries))
+    return set(entries) - set(yet_to_vote)
 
 
 @built_once
 def _select_need_not_vote(round_id: int, entries: Sequence[int]) -> Select[*tuple[Any, ...]]:
     """Build the query for those of the roll entries that may vote in the round and have no vote recorded yet."""
-    own = select(RoundVoter.entry_id, RoundVoter.entry_id.label("voter")).where(
+    voters = select(RoundVoter.entry_id, RoundVoter.entry_id.label("voter")).where(
         RoundVoter.round_id == round_id, RoundVoter.entry_id.in_(entries)
     )
     members = select(RoundMember.entry_id, RoundMember.voter_id).where(
         RoundMember.round_id == round_id, RoundMember.entry_id.in_(entries)
     )
-    may = union_all(own, members).subquery()
-    return select(may.c.entry_id).where(channel_of(round_id, may.c.voter).is_(None))
+    eligible = union_all(voters, members).subquery()
+    return select(eligible.c.entry_id).where(channel_of(round_id, eligible.c.voter).is_(None))

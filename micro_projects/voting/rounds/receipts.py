@@ -38,18 +38,18 @@ def new(word: str, code: str = "") -> Receipt:
 
     The code is random unless `code` is given.
     """
-    plain = code or base32.generate_code(LENGTH)
-    return Receipt(base32.grouped(plain, 4), hash_of(plain, word))
+    raw_code = code or base32.generate_code(LENGTH)
+    return Receipt(base32.grouped(raw_code, 4), hash_of(raw_code, word))
 
 
-def repeated(key: str, *said: object) -> str:
+def repeated(key: str, *parts: object) -> str:
     """Derive a receipt code deterministically from `key` and `said`, so that a ballot submitted twice has one
     receipt.
     """
-    told = "\x00".join(str(one) for one in said).encode()
-    for turn in range(1000):
-        drawn = hmac.digest(key.encode(), _TAG + bytes([turn >> 8, turn & 255]) + told, "sha256")
-        code = base32.written(int.from_bytes(drawn, "big") >> (256 - 5 * (LENGTH - 1)), LENGTH - 1)
+    message = "\x00".join(str(part) for part in parts).encode()
+    for attempt in range(1000):
+        digest = hmac.digest(key.encode(), _TAG + bytes([attempt >> 8, attempt & 255]) + message, "sha256")
+        code = base32.written(int.from_bytes(digest, "big") >> (256 - 5 * (LENGTH - 1)), LENGTH - 1)
         if (check := base32.check_of(code)) in base32.ALPHABET:
             return code + check
     raise AssertionError
@@ -57,9 +57,9 @@ def repeated(key: str, *said: object) -> str:
 
 def is_whole(code: str) -> bool:
     """Return whether a typed receipt code is well formed, in the current or the earlier format."""
-    plain = base32.normalize_code(code)
-    return base32.is_valid_code(plain, LENGTH) or (
-        len(plain) == UNCHECKED and set(plain) <= set(base32.ALPHABET)
+    normalized = base32.normalize_code(code)
+    return base32.is_valid_code(normalized, LENGTH) or (
+        len(normalized) == UNCHECKED and set(normalized) <= set(base32.ALPHABET)
     )
 
 
@@ -69,6 +69,6 @@ def hash_of(code: str, word: str) -> str:
 
     Spaces, dashes and case in the code are ignored.
     """
-    plain = base32.normalize_code(code)
-    said = unicodedata.normalize("NFC", word.strip())
-    return hashlib.sha256(_TAG + plain.encode() + b"\x00" + said.encode()).hexdigest()
+    normalized = base32.normalize_code(code)
+    normalized_word = unicodedata.normalize("NFC", word.strip())
+    return hashlib.sha256(_TAG + normalized.encode() + b"\x00" + normalized_word.encode()).hexdigest()

@@ -42,9 +42,9 @@ def opened(payload: bytes, round_hash: bytes) -> Content:
 
 def size_for(round_hash: bytes, codes: Sequence[str], points: int) -> int:
     """Return the padded size in bytes that fits any ballot of the round. `points` is the points limit, or 0."""
-    most = Ballot(tuple(codes), (points,) * len(codes) if points else ())
-    needed = len(payload(round_hash, Content(most, "0" * _HASH))) + 4
-    return -(-needed // _BLOCK) * _BLOCK
+    largest_ballot = Ballot(tuple(codes), (points,) * len(codes) if points else ())
+    size = len(payload(round_hash, Content(largest_ballot, "0" * _HASH))) + 4
+    return -(-size // _BLOCK) * _BLOCK
 
 
 def record(content: Content) -> str:
@@ -66,7 +66,7 @@ def _value(content: Content) -> dict[str, Any]:
     """Convert a ballot's content to a JSON-ready dict, with points as exact strings."""
     value: dict[str, Any] = {"choices": list(content.ballot.projects)}
     if content.ballot.points:
-        value["points"] = [str(Fraction(n)) for n in content.ballot.points]
+        value["points"] = [str(Fraction(amount)) for amount in content.ballot.points]
     if content.receipt:
         value["receipt"] = content.receipt
     return value
@@ -74,7 +74,7 @@ def _value(content: Content) -> dict[str, Any]:
 
 def _content(value: Any) -> Content:
     """Rebuild a ballot's content from its parsed JSON."""
-    points = tuple(_number(n) for n in value.get("points", ()))
+    points = tuple(_number(amount) for amount in value.get("points", ()))
     return Content(Ballot(tuple(value["choices"]), points), value.get("receipt", ""))
 
 

@@ -53,10 +53,10 @@ def _salts(round_id: int) -> Salts:
     marks = select(RollMark.salt).where(RollMark.round_id == round_id).order_by(RollMark.entry_id)
     ballots = select(SealedBallot.salt).where(SealedBallot.round_id == round_id)
     db.session.flush()
-    plainly = db.session.connection().scalars  # The ORM session would take twice as long per row.
-    return plainly(marks).all(), plainly(ballots.order_by(SealedBallot.entry_id)).all()
+    fetch_scalars = db.session.connection().scalars  # The ORM session would take twice as long per row.
+    return fetch_scalars(marks).all(), fetch_scalars(ballots.order_by(SealedBallot.entry_id)).all()
 
 
-def _root(salted: Iterable[bytes]) -> bytes:
+def _root(digests: Iterable[bytes]) -> bytes:
     """Return the Merkle root (RFC 6962) of salted hashes, sorted so that their order reveals nothing."""
-    return merkle.root_of(merkle.leaf_hash(one) for one in sorted(salted))
+    return merkle.root_of(merkle.leaf_hash(digest) for digest in sorted(digests))

@@ -35,7 +35,7 @@ MACHINE = Machine(
         step("reconciled", "resolve", "adopted", "moderator", "P12"),
         # A round held elsewhere is imported as counted, with its ballots.
         step("frozen", "bring_in", "counted", "worker admin", "import"),
-        *(step(s, "void", "void", "moderator", "P12") for s in _BEFORE_ADOPTED),
+        *(step(state, "void", "void", "moderator", "P12") for state in _BEFORE_ADOPTED),
         step("adopted", "void", "void", "officer district panel", "D3"),
     ),
     finals=("adopted", "void"),
@@ -259,9 +259,9 @@ CONDITIONS = frozenset(P10)
 
 def may_freeze(standings: Collection[Standing], must_at: datetime | None, now: datetime) -> bool:
     """Return whether a round may freeze (P10): a proposal is ready, and none is awaited or `must_at` has passed."""
-    ready = any(s.ready for s in standings)
-    waits = any(s.waits for s in standings)
-    return ready and (not waits or (must_at is not None and now >= must_at))
+    any_ready = any(readiness.ready for readiness in standings)
+    any_waiting = any(readiness.waits for readiness in standings)
+    return any_ready and (not any_waiting or (must_at is not None and now >= must_at))
 
 
 def opening(voting_starts: datetime, now: datetime, zone: ZoneInfo) -> datetime:

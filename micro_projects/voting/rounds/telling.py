@@ -85,14 +85,14 @@ def not_repeated(round_: Round, now: datetime) -> None:
     _instead(round_, "not-repeated", NOT_REPEATED, now)
 
 
-def _instead(round_: Round, occasion: str, words: str, now: datetime) -> None:
-    """Expire the round's earlier announcements and, if residents were to vote in it, announce `words` instead."""
+def _instead(round_: Round, occasion: str, msgid: str, now: datetime) -> None:
+    """Expire the round's earlier announcements and, if residents were to vote in it, announce `msgid` instead."""
     earlier = update(Announcement).where(Announcement.subject_id == round_.id, Announcement.until > now)
     db.session.execute(earlier.values(until=now))
     if round_.without_vote:
         return
     place = db.session.get_one(Place, round_.place_id)
-    sentence = build_message(words, place=place.name, number=round_.number)
+    sentence = build_message(msgid, place=place.name, number=round_.number)
     delivery.announce(
         place, round_.ref, occasion, sentence, f"/rounds/{round_.code}", now + RESULT_IS_NEWS, now
     )
@@ -105,11 +105,15 @@ def _ends(round_: Round) -> str:
 
 def ending(now: datetime) -> Iterator[Due]:
     """Yield the open rounds that close within a day and have had no reminder for that date."""
-    soon = [r for r in queries.in_states("open") if r.closes_at - A_DAY <= now < r.closes_at]
-    told = announced([f"{r.id}-{_ends(r)}" for r in soon]) if soon else set()
-    for one in soon:
-        if f"{one.id}-{_ends(one)}" not in told:
-            yield Due(f"{one.id}:{_ends(one)}", one.closes_at - A_DAY)
+    closing_soon = [
+        round_ for round_ in queries.in_states("open") if round_.closes_at - A_DAY <= now < round_.closes_at
+    ]
+    sent_keys = (
+        announced([f"{round_.id}-{_ends(round_)}" for round_ in closing_soon]) if closing_soon else set()
+    )
+    for round_ in closing_soon:
+        if f"{round_.id}-{_ends(round_)}" not in sent_keys:
+            yield Due(f"{round_.id}:{_ends(round_)}", round_.closes_at - A_DAY)
 
 
 def tell(due: Due, now: datetime) -> None:

@@ -72,15 +72,17 @@ def draw(
     require(
         round_.state in rules.AFTER and round_.mark_root is not None and not round_.imported, rules.NOT_CLOSED
     )
-    every = sample_queries.fingerprints(round_.id) if ahead is None else ahead
-    require(1 <= size <= len(every), rules.WRONG_SIZE, most=len(every))
+    population = sample_queries.fingerprints(round_.id) if ahead is None else ahead
+    require(1 <= size <= len(population), rules.WRONG_SIZE, most=len(population))
     due = number_due(now, places.calendar().zone)
-    lot = lots.prepare(by, rules.PURPOSE, round_.subject, [], round_.number_source, due, now, codes=every)
+    random_draw = lots.prepare(
+        by, rules.PURPOSE, round_.subject, [], round_.number_source, due, now, codes=population
+    )
     sample = MarkSample(
         round_id=round_.id,
         number=len(sample_queries.samples(round_.id)) + 1,
-        lot_id=lot.id,
-        population=len(every),
+        lot_id=random_draw.id,
+        population=len(population),
         size=size,
         by_id=by.id,
         at=now,
@@ -88,7 +90,7 @@ def draw(
     )
     db.session.add(sample)
     db.session.flush()
-    journal.write_audit_entry(by, "sample.draw", round_.ref, now, size=size, lot=lot.code)
+    journal.write_audit_entry(by, "sample.draw", round_.ref, now, size=size, lot=random_draw.code)
     return sample
 
 
@@ -96,12 +98,12 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     """Record the first `size` drawn `members` as the sample's voters and ask them whether they voted."""
     sample = sample_queries.of_lot(lot.id)
     round_ = queries.by_id(sample.round_id)
-    chosen = list(members[: sample.size])
+    entry_ids = list(members[: sample.size])
     db.session.add_all(
         MarkAsked(sample_id=sample.id, rank=rank, entry_id=entry, answer=None, answered_at=None, by_id=None)
-        for rank, entry in enumerate(chosen, start=1)
+        for rank, entry in enumerate(entry_ids, start=1)
     )
-    people = households.people_of(round_.id, chosen)
+    people = households.people_of(round_.id, entry_ids)
     send_notification(
         people,
         build_message(ASKED_HOME if round_.unit == "household" else ASKED, round=round_.code),
@@ -115,11 +117,11 @@ def answer(by: Actor, round_: Round, given: str, now: datetime) -> None:
     """Record a sampled voter's own answer ("yes" or "no") in every sample that awaits it."""
     permit(by, "sample.answer", round_.place_id, round_.path)
     require(given in ("yes", "no"), rules.UNKNOWN_ANSWER)
-    mine = sample_queries.asked_of(round_.id, by.id)
-    require(mine, rules.NOT_ASKED)
-    waiting = [one for one in mine if sample_queries.waits(*one[:2])]
-    for sample, asked, _channel in waiting or mine[:1]:
-        _record(by, round_, sample, asked, given, now)
+    own_rows = sample_queries.asked_of(round_.id, by.id)
+    require(own_rows, rules.NOT_ASKED)
+    unanswered = [row for row in own_rows if sample_queries.waits(*row[:2])]
+    for sample, sampled_voter, _channel in unanswered or own_rows[:1]:
+        _record(by, round_, sample, sampled_voter, given, now)
 
 
 def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: datetime) -> None:
@@ -135,14 +137,16 @@ def record(by: Actor, round_: Round, number: int, rank: int, given: str, now: da
 
 
 def _record(
-    by: Actor, round_: Round, sample: MarkSample, asked: MarkAsked, given: str, now: datetime
+    by: Actor, round_: Round, sample: MarkSample, sampled_voter: MarkAsked, reply: str, now: datetime
 ) -> None:
     """Record a sampled voter's answer; raises `Refused` if they have answered or the sample has been reported."""
     require(sample.reported_at is None, rules.REPORTED)
-    require(asked.answer in (None, "unreached"), rules.ANSWERED)
-    asked.answer, asked.answered_at, asked.by_id = given, now, by.id
+    require(sampled_voter.answer in (None, "unreached"), rules.ANSWERED)
+    sampled_voter.answer, sampled_voter.answered_at, sampled_voter.by_id = reply, now, by.id
     # The audit trail records that someone answered, not the answer.
-    journal.write_audit_entry(by, "sample.answer", round_.ref, now, sample=sample.number, rank=asked.rank)
+    journal.write_audit_entry(
+        by, "sample.answer", round_.ref, now, sample=sample.number, rank=sampled_voter.rank
+    )
 
 
 def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
@@ -155,22 +159,24 @@ def report(by: Actor, round_: Round, number: int, now: datetime) -> None:
     sample = sample_queries.sample(round_.id, number)
     require(sample.reported_at is None, rules.REPORTED)
     rows = sample_queries.asked(sample.id)
-    left = sample.size - sum(row.answer is not None for row in rows)
-    require(left == 0, rules.NOT_ALL_ASKED, left=left)
+    unasked = sample.size - sum(row.answer is not None for row in rows)
+    require(unasked == 0, rules.NOT_ALL_ASKED, left=unasked)
     figures = {name: sum(row.answer == code for row in rows) for code, name in _NAMES.items()}
     sample.reported_at = now
     journal.write_audit_entry(by, "sample.report", round_.ref, now, sample=number, **figures)
-    reported, denied = (REPORTED_HOMES, DENIED_HOMES) if round_.unit == "household" else (REPORTED, DENIED)
+    report_msgid, denial_msgid = (
+        (REPORTED_HOMES, DENIED_HOMES) if round_.unit == "household" else (REPORTED, DENIED)
+    )
     if figures["denied"]:
-        filled = denied % {"round": round_.code, "number": number, "denied": figures["denied"]}
-        voting_hooks.vote_denied.emit(round_.subject, filled, by, now)
-    lot = db.session.get_one(Lot, sample.lot_id)
+        message = denial_msgid % {"round": round_.code, "number": number, "denied": figures["denied"]}
+        voting_hooks.vote_denied.emit(round_.subject, message, by, now)
+    random_draw = db.session.get_one(Lot, sample.lot_id)
     disclose_step(
         round_,
         "round.marks_sampled",
-        reported,
+        report_msgid,
         now,
-        {"lot": lot.code},
+        {"lot": random_draw.code},
         population=sample.population,
         asked=sample.size,
         **figures,

@@ -49,12 +49,12 @@ def samples(round_id: int) -> list[Counts]:
     """Return a round's audit samples with their answer totals, oldest first. Two queries."""
     query = select(MarkSample, Lot).join(Lot, Lot.id == MarkSample.lot_id)
     rows = db.session.execute(query.where(MarkSample.round_id == round_id).order_by(MarkSample.number)).all()
-    counted: dict[int, dict[str | None, int]] = {}
+    counts: dict[int, dict[str | None, int]] = {}
     grouped = select(MarkAsked.sample_id, MarkAsked.answer, func.count())
     grouped = grouped.where(MarkAsked.sample_id.in_([row[0].id for row in rows]))
-    for sample, answer, n in db.session.execute(grouped.group_by(MarkAsked.sample_id, MarkAsked.answer)):
-        counted.setdefault(sample, {})[answer] = n
-    return [Counts(sample, lot, counted.get(sample.id, {})) for sample, lot in rows]
+    for sample, answer, count in db.session.execute(grouped.group_by(MarkAsked.sample_id, MarkAsked.answer)):
+        counts.setdefault(sample, {})[answer] = count
+    return [Counts(sample, draw, counts.get(sample.id, {})) for sample, draw in rows]
 
 
 def sample(round_id: int, number: int) -> MarkSample:
@@ -111,21 +111,21 @@ def living_apart(sample: MarkSample) -> dict[int, list[tuple[str, str]]]:
     """Return, by rank, the (name, household) of members who share a sampled ballot but now live in another
     household.
     """
-    listed = get_alias(RollEntry, "listed")
-    shares = (RoundMember.round_id == sample.round_id) & (RoundMember.voter_id == MarkAsked.entry_id)
+    sampled_entry = get_alias(RollEntry, "listed")
+    shares_ballot = (RoundMember.round_id == sample.round_id) & (RoundMember.voter_id == MarkAsked.entry_id)
     query = (
         select(MarkAsked.rank, Person.public_name, RollEntry.household)
-        .join(listed, listed.id == MarkAsked.entry_id)
-        .join(RoundMember, shares)
+        .join(sampled_entry, sampled_entry.id == MarkAsked.entry_id)
+        .join(RoundMember, shares_ballot)
         .join(RollEntry, RollEntry.id == RoundMember.entry_id)
         .join(Person, Person.id == RollEntry.person_id)
-        .where(MarkAsked.sample_id == sample.id, RollEntry.household != listed.household)
+        .where(MarkAsked.sample_id == sample.id, RollEntry.household != sampled_entry.household)
         .order_by(RollEntry.id)
     )
-    apart: dict[int, list[tuple[str, str]]] = {}
+    members_by_rank: dict[int, list[tuple[str, str]]] = {}
     for rank, name, household in db.session.execute(query):
-        apart.setdefault(rank, []).append((name, household))
-    return apart
+        members_by_rank.setdefault(rank, []).append((name, household))
+    return members_by_rank
 
 
 def waits(sample: MarkSample, asked: MarkAsked) -> bool:

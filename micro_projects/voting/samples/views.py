@@ -56,8 +56,10 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
     """Render a round's audit samples and the form for drawing one; return the page and HTTP status."""
     if round_.unit == "household":
         form.size.label.text = _("抽查户数")
-    audits = independence.audits(get_actor_or_none(), round_.path)
-    aside = not audits and may(get_actor_or_none(), "sample.draw", round_.place_id, round_.path)
+    is_auditor = independence.audits(get_actor_or_none(), round_.path)
+    lacks_independence = not is_auditor and may(
+        get_actor_or_none(), "sample.draw", round_.place_id, round_.path
+    )
     page = render_template(
         "voting/sample.html",
         round=round_,
@@ -67,9 +69,9 @@ def _samples(round_: Round, form: SampleForm, refused: Refused | None = None) ->
         form=form,
         refused=translate_refusal(refused.refusal, refused.facts) if refused else (),
         marks=sum(queries.turnout(round_.id).values()),
-        audits=audits,
-        aside=translate_refusal(independence.NOT_INDEPENDENT, {}) if aside else (),
-        may_draw=audits and round_.state in sample_rules.AFTER and not round_.imported,
+        audits=is_auditor,
+        aside=translate_refusal(independence.NOT_INDEPENDENT, {}) if lacks_independence else (),
+        may_draw=is_auditor and round_.state in sample_rules.AFTER and not round_.imported,
     )
     return page, refused.refusal.status if refused else 200
 
@@ -151,19 +153,19 @@ def asked(code: str) -> Any:
 
 def _asked(round_: Round, form: AnswerForm, refused: Refused | None = None) -> Response:
     """Render the page asking a sampled voter whether they voted, as an uncacheable response."""
-    mine = sample_queries.asked_of(round_.id, get_actor().id)
+    own_rows = sample_queries.asked_of(round_.id, get_actor().id)
     if round_.unit == "household":
         form.answer.label.text = _("名册上登记您家投过票。是您或者家里人投的吗？")
         form.answer.choices = [
-            SelectChoice(code, _(said)) for code, said in sample_rules.OF_HOUSEHOLD.items()
+            SelectChoice(code, _(label)) for code, label in sample_rules.OF_HOUSEHOLD.items()
         ]
     page = render_template(
         "voting/sample_asked.html",
         round=round_,
         title=pages.title_of(round_),
         crumbs=pages.breadcrumbs(round_),
-        mine=mine[0] if mine else None,
-        channel=_(rules.CHANNELS[mine[0][2]]) if mine else "",
+        mine=own_rows[0] if own_rows else None,
+        channel=_(rules.CHANNELS[own_rows[0][2]]) if own_rows else "",
         answers=sample_rules.answers(round_.unit),
         form=form,
         refused=translate_refusal(refused.refusal, refused.facts) if refused else (),

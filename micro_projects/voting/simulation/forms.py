@@ -34,13 +34,13 @@ class SimulationForm(Form):
     def validate_thresholds(self, field: Any) -> None:
         """Raise a validation error unless the field holds at most three non-negative minimum scores."""
         try:
-            found = self.least()
+            thresholds = self.least()
         except ValueError:
             raise ValidationError(field.gettext("请填写数字，用空格隔开。")) from None
-        if len(found) > MOST_THRESHOLDS or any(value < 0 for value in found):
+        if len(thresholds) > MOST_THRESHOLDS or any(value < 0 for value in thresholds):
             raise ValidationError(field.gettext("最多三个不小于 0 的数。"))
 
     def least(self) -> list[Number]:
         """Parse the typed score thresholds. Raises ValueError if one is not a number."""
-        typed = (self.thresholds.data or "").replace(",", " ").replace(",", " ").replace("、", " ")
-        return [exact(text) for text in typed.split()]
+        normalized = (self.thresholds.data or "").replace(",", " ").replace(",", " ").replace("、", " ")
+        return [exact(text) for text in normalized.split()]

@@ -55,7 +55,9 @@ class Compared:
     @property
     def numbers(self) -> list[tuple[str, str]]:
         """A table column for each distinct result, headed by the numbers of the rules that give it."""
-        return [(_("规则 %(n)s", n="、".join(map(str, same))), "text") for same in self.results]
+        return [
+            (_("规则 %(n)s", n="、".join(map(str, rule_numbers))), "text") for rule_numbers in self.results
+        ]
 
     @property
     def every(self) -> list[dict[str, Any]]:
@@ -71,25 +73,25 @@ class Compared:
 def compared(source: Source, outcomes: Sequence[Outcome]) -> Compared:
     """Build the comparison page's data from each rule's outcome."""
     data = outcomes[0].counted.data
-    shown = _Amounts(source)
+    amount_formatter = _Amounts(source)
     names = {project.id: project.name for project in data.projects}
-    voice = Voice(_, shown.text, names)
-    alike: dict[int, list[int]] = {}
-    for at, one in enumerate(outcomes):
-        alike.setdefault(one.like, []).append(at + 1)
-    firsts = [outcomes[at] for at in alike]
-    sides = [_side(outcomes, at, shown, voice) for at in range(len(outcomes))]
+    formatter = Voice(_, amount_formatter.text, names)
+    rules_by_result: dict[int, list[int]] = {}
+    for index, outcome in enumerate(outcomes):
+        rules_by_result.setdefault(outcome.like, []).append(index + 1)
+    distinct_outcomes = [outcomes[index] for index in rules_by_result]
+    columns = [_side(outcomes, index, amount_formatter, formatter) for index in range(len(outcomes))]
     return Compared(
-        first=headline(outcomes, voice),
+        first=headline(outcomes, formatter),
         source=source,
-        sides=sides,
-        rows=_rows(firsts, shown, names),
-        spread=_spread(firsts, shown),
-        budget=shown.money(data.budget),
+        sides=columns,
+        rows=_rows(distinct_outcomes, amount_formatter, names),
+        spread=_spread(distinct_outcomes, amount_formatter),
+        budget=amount_formatter.money(data.budget),
         ballots=data.cast,
         turnout=_percent(data.cast * 10_000 // source.roll) if source.roll else "",
         notes=[note.say(_) for note in source.notes],
-        results=list(alike.values()),
+        results=list(rules_by_result.values()),
     )
 
 
@@ -113,49 +115,55 @@ def _percent(basis_points: int) -> str:
     return f"{basis_points // 100}.{basis_points % 100 // 10} %"
 
 
-def _side(outcomes: Sequence[Outcome], at: int, shown: _Amounts, voice: Voice) -> Side:
-    """Build the comparison column for the counting rule at index `at`; the first rule is the baseline."""
-    one = outcomes[at]
-    cast = one.counted.data.cast
+def _side(outcomes: Sequence[Outcome], index: int, amount_formatter: _Amounts, formatter: Voice) -> Side:
+    """Build the comparison column for the counting rule at index `index`; the first rule is the baseline."""
+    outcome = outcomes[index]
+    ballot_count = outcome.counted.data.cast
     return Side(
-        name=rule_name(one.rule, one.counted.data.form, voice),
-        base=at == 0,
-        says=beside(outcomes, at, voice),
-        funded=len(one.counted.winners),
-        spent=shown.money(one.spent),
-        left=shown.money(one.left),
-        over=one.spent > one.counted.data.budget,
-        served=_percent(one.served * 10_000 // cast) if cast else "",
-        realised="" if one.realised is None else _percent(one.realised),
-        lot=bool(one.counted.needs_lot),
+        name=rule_name(outcome.rule, outcome.counted.data.form, formatter),
+        base=index == 0,
+        says=beside(outcomes, index, formatter),
+        funded=len(outcome.counted.winners),
+        spent=amount_formatter.money(outcome.spent),
+        left=amount_formatter.money(outcome.left),
+        over=outcome.spent > outcome.counted.data.budget,
+        served=_percent(outcome.served * 10_000 // ballot_count) if ballot_count else "",
+        realised="" if outcome.realised is None else _percent(outcome.realised),
+        lot=bool(outcome.counted.needs_lot),
     )
 
 
-def _rows(outcomes: Sequence[Outcome], shown: _Amounts, names: Mapping[str, str]) -> list[dict[str, Any]]:
+def _rows(
+    outcomes: Sequence[Outcome], amount_formatter: _Amounts, names: Mapping[str, str]
+) -> list[dict[str, Any]]:
     """Return a row per project, in the first rule's order, flagging the outcomes that fund it."""
     costs = {project.id: project.cost for project in outcomes[0].counted.data.projects}
     return [
         {
             "name": names[project] or project,
-            "cost": shown.money(costs[project]),
+            "cost": amount_formatter.money(costs[project]),
             "score": outcomes[0].counted.scores[project],
-            "marks": [project in one.winners for one in outcomes],
-            "some": len({project in one.winners for one in outcomes}) > 1,
+            "marks": [project in outcome.winners for outcome in outcomes],
+            "some": len({project in outcome.winners for outcome in outcomes}) > 1,
         }
         for project in outcomes[0].counted.order
     ]
 
 
-def _spread(outcomes: Sequence[Outcome], shown: _Amounts) -> list[dict[str, Any]]:
+def _spread(outcomes: Sequence[Outcome], amount_formatter: _Amounts) -> list[dict[str, Any]]:
     """Return a row per grid with each outcome's funded count and cost; projects without a grid come last."""
-    parts = sorted(outcomes[0].spread, key=lambda part: (part == ELSEWHERE, part))
+    grids = sorted(outcomes[0].spread, key=lambda grid: (grid == ELSEWHERE, grid))
     return [
         {
-            "name": part or _("未注明网格"),
+            "name": grid or _("未注明网格"),
             "cells": [
-                _("%(n)s个，%(money)s", n=one.spread[part].projects, money=shown.text(one.spread[part].money))
-                for one in outcomes
+                _(
+                    "%(n)s个，%(money)s",
+                    n=outcome.spread[grid].projects,
+                    money=amount_formatter.text(outcome.spread[grid].money),
+                )
+                for outcome in outcomes
             ],
         }
-        for part in parts
+        for grid in grids
     ]

@@ -130,11 +130,11 @@ def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
 
     Raises `Refused` unless it is counted and its ballots are public.
     """
-    round_ = next((one for one in choices(place_id) if one.code == code), None)
+    round_ = next((candidate for candidate in choices(place_id) if candidate.code == code), None)
     require(round_ is not None, NOT_OF_HERE)
     assert round_ is not None
     data, rule, ties = count_queries.what_is_counted(round_)
-    least = frozen_terms.min_score(cycle.pack.min_score_floor, cycle.pack.min_score_share, data.cast)
+    threshold = frozen_terms.min_score(cycle.pack.min_score_floor, cycle.pack.min_score_share, data.cast)
     return Source(
         title=f"{pages.title_of(round_)} · {round_.code}",
         data=data,
@@ -142,7 +142,7 @@ def of_round(place_id: int, code: str, cycle: Cycle) -> Source:
         ties=ties,
         currency=round_.currency,
         unit=round_files.FEN,
-        least=[least],
+        least=[threshold],
         roll=round_.roll_size,
         parts=_parts(round_) if not round_.imported else None,
     )
@@ -176,15 +176,15 @@ def of_file(source: bytes, cycle: Cycle | None = None) -> Source:
 
 def _is_table(source: bytes) -> bool:
     """Return whether the file is a CSV of cast-vote records rather than a complete round."""
-    first = source[:200].lstrip(b"\xef\xbb\xbf").split(b"\n")[0]
-    return b"record_id" in first and b"," in first
+    first_line = source[:200].lstrip(b"\xef\xbb\xbf").split(b"\n")[0]
+    return b"record_id" in first_line and b"," in first_line
 
 
 def require_bounded(data: RoundData) -> None:
     """Raise `Refused` if the data has too many projects or choices to simulate within a web request."""
-    chosen = sum(len(ballot.projects) for ballot, _ in data.ballots)
-    fits = len(data.projects) <= MOST_PROJECTS and chosen <= MOST_CHOICES
-    require(fits, TOO_MUCH, projects=len(data.projects), choices=chosen)
+    choice_count = sum(len(ballot.projects) for ballot, _ in data.ballots)
+    fits = len(data.projects) <= MOST_PROJECTS and choice_count <= MOST_CHOICES
+    require(fits, TOO_MUCH, projects=len(data.projects), choices=choice_count)
 
 
 def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | None = None) -> list[Outcome]:
@@ -194,10 +194,10 @@ def simulate(source: Source, thresholds: Sequence[Number] = (), budget: Money | 
     """
     data = source.data
     if budget is not None:
-        whole = Fraction(budget.fen * source.unit, round_files.FEN)
-        data = replace(data, budget=whole.numerator if whole.denominator == 1 else whole)
-    least = list(dict.fromkeys([*(thresholds or source.least)]))[:MOST_THRESHOLDS]
-    return compare(data, variants(source.rule, least), source.ties, source.parts)
+        amount = Fraction(budget.fen * source.unit, round_files.FEN)
+        data = replace(data, budget=amount.numerator if amount.denominator == 1 else amount)
+    min_scores = list(dict.fromkeys([*(thresholds or source.least)]))[:MOST_THRESHOLDS]
+    return compare(data, variants(source.rule, min_scores), source.ties, source.parts)
 
 
 def looked(by: Actor, cycle: Cycle, source: str, now: datetime) -> None:

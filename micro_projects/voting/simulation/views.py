@@ -47,59 +47,59 @@ def simulate(place: str, year: Slug) -> Any:
     if not form.validate():
         return _page(place, cycle, form, None, None), 422
     try:
-        found, source = _counted(cycle, form)
+        comparison, source = _counted(cycle, form)
     except Refused as refused:
         return _page(place, cycle, form, None, refused), refused.refusal.status
     with begin_write() as at:
         simulation.looked(by, cycle, source, at)
-    return _page(place, cycle, form, found, None)
+    return _page(place, cycle, form, comparison, None)
 
 
 @bp.get("/c/<place>/<cycle:year>/simulation/sample.pb")
 @allow("round.simulate")
 def simulation_sample(place: str, year: Slug) -> Response:
     """Download a sample Pabulib file."""
-    answer = Response(simulation.SAMPLE, mimetype="text/plain")
-    save_as(answer, "round.pb")
-    return answer
+    response = Response(simulation.SAMPLE, mimetype="text/plain")
+    save_as(response, "round.pb")
+    return response
 
 
 def _counted(cycle: Cycle, form: SimulationForm) -> tuple[simulation_pages.Compared, str]:
     """Run the simulation outside any write transaction; return the comparison and its source (a round code or
     "file").
     """
-    sent = form.file.data
+    upload = form.file.data
     with concurrency_limit.acquire_slot():
-        if sent and sent.filename:
-            data = sent.stream.read(simulation.LARGEST + 1)
+        if upload and upload.filename:
+            data = upload.stream.read(simulation.LARGEST + 1)
             require(len(data) <= simulation.LARGEST, simulation.TOO_BIG)
-            source, of = simulation.of_file(data, cycle), "file"
+            source, source_name = simulation.of_file(data, cycle), "file"
         else:
-            of = form.round.data or ""
-            source = simulation.of_round(cycle.place_id, of, cycle)
+            source_name = form.round.data or ""
+            source = simulation.of_round(cycle.place_id, source_name, cycle)
         simulation.require_bounded(source.data)
         outcomes = simulation.simulate(source, form.least(), form.budget.data)
-        return simulation_pages.compared(source, outcomes), of
+        return simulation_pages.compared(source, outcomes), source_name
 
 
 def _page(
     code: str,
     cycle: Cycle,
     form: SimulationForm | None,
-    found: simulation_pages.Compared | None,
+    comparison: simulation_pages.Compared | None,
     refused: Refused | None,
 ) -> Any:
     """Render the page for comparing counting rules on a chosen round, with the results if there are any."""
     place = places.place(code)
     if form is not None:
         rounds = simulation.choices(cycle.place_id)
-        form.round.choices = [(one.code, f"{one.code} {pages.title_of(one)}") for one in rounds]
+        form.round.choices = [(round_.code, f"{round_.code} {pages.title_of(round_)}") for round_ in rounds]
     return render_template(
         "voting/simulation.html",
         place=place,
         year=cycle.slug,
         form=form,
-        found=found,
+        found=comparison,
         extra=format_refusal_lines(refused) if refused else [],
         crumbs=[
             (get_place_name(place), f"/c/{place.code}"),

@@ -13,11 +13,11 @@ def compile_po(path: Path) -> bytes:
     """Return the ``.mo`` form of an English ``.po`` file."""
     with path.open("rb") as po:
         messages = read_po(po, locale="en")
-    for one in messages:  # Chinese fonts draw ’ as wide as a character
-        one.string = (
-            one.string.replace("’", "'")
-            if isinstance(one.string, str)
-            else tuple(form.replace("’", "'") for form in one.string or ())
+    for message in messages:  # Chinese fonts draw ’ as wide as a character
+        message.string = (
+            message.string.replace("’", "'")
+            if isinstance(message.string, str)
+            else tuple(form.replace("’", "'") for form in message.string or ())
         )
     compiled = BytesIO()
     write_mo(compiled, messages)

@@ -26,14 +26,14 @@ def marked(html: str) -> str:
     return _PIECE.sub(_mark, html)
 
 
-def _mark(piece: re.Match[str]) -> str:
+def _mark(match: re.Match[str]) -> str:
     """Return one regex match of an HTML element or text with its Chinese marked ``lang="zh"``; scripts and already
     marked elements are unchanged.
     """
-    kept, tag, attributes, text = piece.groups()
-    if kept or " lang=" in (attributes or ""):
-        return piece[0]
+    skipped_element, tag, attributes, text = match.groups()
+    if skipped_element or " lang=" in (attributes or ""):
+        return match[0]
     if tag and not _LATIN.search(text):
         return f'<{tag}{attributes} lang="zh">{text}'
-    around = f"<{tag}{attributes}>" if tag else ""
-    return around + _RUN.sub(r'<span lang="zh">\g<0></span>', text if tag else piece[0])
+    opening_tag = f"<{tag}{attributes}>" if tag else ""
+    return opening_tag + _RUN.sub(r'<span lang="zh">\g<0></span>', text if tag else match[0])

@@ -47,29 +47,29 @@ class Counted(str):
         return filled
 
 
-def _agreeing(written: str, values: Mapping[str, object]) -> str:
+def _agreeing(template: str, values: Mapping[str, object]) -> str:
     """Resolve each ``{singular|plural}`` by the value of the placeholder before it."""
-    one = False
+    is_singular = False
 
-    def chosen(part: re.Match[str]) -> str:
+    def choose_form(match: re.Match[str]) -> str:
         """Return the singular or plural of a ``{one|many}`` match; for a placeholder match, remember whether its
         value is 1 and return it unchanged.
         """
-        nonlocal one
-        if part[1]:
-            one = str(values.get(part[1])) == "1"
-            return part[0]
-        return part[2] if one else part[3]
+        nonlocal is_singular
+        if match[1]:
+            is_singular = str(values.get(match[1])) == "1"
+            return match[0]
+        return match[2] if is_singular else match[3]
 
-    return _COUNTED.sub(chosen, written)
+    return _COUNTED.sub(choose_form, template)
 
 
 @cache
-def _counted(written: str) -> Counted:
+def _counted(template: str) -> Counted:
     """Return a cached `Counted` message for text with inline plurals."""
-    made = Counted(_agreeing(written, {}))
-    made.written = written
-    return made
+    message = Counted(_agreeing(template, {}))
+    message.written = template
+    return message
 
 
 class _English(Translations):
@@ -77,16 +77,16 @@ class _English(Translations):
 
     def gettext(self, message: str) -> str:
         """Return the English translation, as `Counted` if it has inline plurals."""
-        found = super().gettext(message)
-        return _counted(found) if "|" in found and found is not message else found
+        translated = super().gettext(message)
+        return _counted(translated) if "|" in translated and translated is not message else translated
 
     ugettext = gettext
 
 
-def _read(files: str) -> Translations:
+def _read(pattern: str) -> Translations:
     """Merge the English ``.po`` files that match a glob into one catalogue."""
     catalogue = _English()
-    for path in sorted((_FOLDER / "en").glob(files)):
+    for path in sorted((_FOLDER / "en").glob(pattern)):
         catalogue.merge(Translations(BytesIO(load_compiled(path))))
     return catalogue
 
@@ -100,8 +100,8 @@ def in_english(msgid: str, file: str = "") -> str:
 
     `file` restricts loading to that file under translations/en; loading all takes 4 MiB and half a second.
     """
-    found: str = (_english_of(file) if file else _english()).gettext(msgid)
-    return found
+    translated: str = (_english_of(file) if file else _english()).gettext(msgid)
+    return translated
 
 
 @lru_cache(maxsize=8192)
@@ -129,19 +129,21 @@ class _Standalone(NullTranslations):
         """Translate and reword a message."""
         if language() == "zh":
             return adapt_chinese(message)
-        found = in_english(message)
-        if found == message or not _names_authority(message):
-            return found
+        translated = in_english(message)
+        if translated == message or not _names_authority(message):
+            return translated
         return (
-            _counted(reword_english(found.written)) if isinstance(found, Counted) else reword_english(found)
+            _counted(reword_english(translated.written))
+            if isinstance(translated, Counted)
+            else reword_english(translated)
         )
 
     def ngettext(self, msgid1: str, msgid2: str, n: int) -> str:
         """Translate and reword a message with plural forms."""
         if language() == "zh":
             return reword_chinese(msgid1)
-        found = _english().ngettext(msgid1, msgid2, n)
-        return reword_english(found) if _names_authority(msgid1) else found
+        translated = _english().ngettext(msgid1, msgid2, n)
+        return reword_english(translated) if _names_authority(msgid1) else translated
 
     def pgettext(self, context: str, message: str) -> str:
         """Translate a message within a context."""
@@ -175,21 +177,21 @@ def language() -> str:
     """
     if not has_request_context():
         return "zh"
-    said: str | None = _g().get("language")
-    if said is None:
-        chosen = request.cookies.get(COOKIE, "")
-        said = chosen if chosen in LOCALES else _asked_for()
-        g.language = said
-    return said
+    code: str | None = _g().get("language")
+    if code is None:
+        cookie = request.cookies.get(COOKIE, "")
+        code = cookie if cookie in LOCALES else _asked_for()
+        g.language = code
+    return code
 
 
 def _asked_for() -> str:
     """Return the first supported Accept-Language, ignoring regions; Werkzeug would prefer a later ``en`` to
     ``zh-CN``.
     """
-    asked = (re.split("[-_]", tag.lower())[0] for tag, quality in request.accept_languages if quality)
-    usual: str = current_app.extensions["settings"].locale
-    return next((one for one in asked if one in LOCALES), usual)
+    requested = (re.split("[-_]", tag.lower())[0] for tag, quality in request.accept_languages if quality)
+    default: str = current_app.extensions["settings"].locale
+    return next((code for code in requested if code in LOCALES), default)
 
 
 @contextmanager
@@ -198,12 +200,12 @@ def force_chinese() -> Iterator[None]:
     if not has_request_context():
         yield
         return
-    before = language()
+    previous = language()
     g.language = "zh"
     try:
         yield
     finally:
-        g.language = before
+        g.language = previous
 
 
 def init(app: Any) -> None:
@@ -214,7 +216,9 @@ def init(app: Any) -> None:
     @app.after_request
     def mark_chinese(response: Response) -> Response:
         """Add ``lang="zh"`` to Chinese text in English HTML responses, for screen readers."""
-        read = response.status_code != 303 and response.mimetype == "text/html" and not response.is_streamed
-        if read and language() == "en":
+        is_html_page = (
+            response.status_code != 303 and response.mimetype == "text/html" and not response.is_streamed
+        )
+        if is_html_page and language() == "en":
             response.set_data(marked(response.get_data(as_text=True)))
         return response

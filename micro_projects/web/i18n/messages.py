@@ -69,8 +69,8 @@ def _keep(value: Any) -> Any:
         return {"instant": value.isoformat()}
     if isinstance(value, Sentence):
         return _keep([value])
-    if isinstance(value, list) and all(isinstance(one, Sentence) for one in value):
-        return {"said": [{"facts": one.kept(), "msgid": one.msgid} for one in value]}
+    if isinstance(value, list) and all(isinstance(message, Sentence) for message in value):
+        return {"said": [{"facts": message.kept(), "msgid": message.msgid} for message in value]}
     return value
 
 
@@ -81,8 +81,10 @@ def _show(value: Any, lang: str) -> Any:
     if "names" in value:
         return ("、" if lang == "zh" else ", ").join(value["names"])  # zh only
     if "said" in value:
-        said = [(one["msgid"], one["facts"]) for one in value["said"]]
-        texts = [format_message(msgid if lang == "zh" else _(msgid), facts, lang) for msgid, facts in said]
+        messages = [(message["msgid"], message["facts"]) for message in value["said"]]
+        texts = [
+            format_message(msgid if lang == "zh" else _(msgid), facts, lang) for msgid, facts in messages
+        ]
         return ("" if lang == "zh" else " ").join(texts)
     if "money" in value:
         return str(Money(value["money"]))

@@ -29,16 +29,16 @@ def run(job: Mapping[str, Any]) -> bytes:
     if not own_process:
         import typst
 
-        made = typst.compile(**job, font_paths=_fonts())
-        assert isinstance(made, bytes)
-        return made
+        output = typst.compile(**job, font_paths=_fonts())
+        assert isinstance(output, bytes)
+        return output
     command = [sys.executable, "-P", __file__]
-    done = subprocess.run(command, input=json.dumps(job).encode(), capture_output=True, check=False)
-    if done.returncode:
+    process = subprocess.run(command, input=json.dumps(job).encode(), capture_output=True, check=False)
+    if process.returncode:
         raise RuntimeError(
-            f"typesetting ended with {done.returncode}: {done.stderr.decode(errors='replace')[-2000:]}"
+            f"typesetting ended with {process.returncode}: {process.stderr.decode(errors='replace')[-2000:]}"
         )
-    return done.stdout
+    return process.stdout
 
 
 @cache

@@ -47,13 +47,17 @@ def send_pdf(document: Callable[[], Document], name: str) -> Response:
     Raises `Refused` (503) if the server is busy.
     """
     with force_chinese():
-        made = document()
-        data = {**frame(made.title, made.office, made.mark), "roomy": True, "pieces": list(made.pieces)}
-        data["watermark"] = str(made.watermark)
-        if made.large:
+        content = document()
+        data = {
+            **frame(content.title, content.office, content.mark),
+            "roomy": True,
+            "pieces": list(content.pieces),
+        }
+        data["watermark"] = str(content.watermark)
+        if content.large:
             data["paper"] = "large"
     with acquire_slot():
-        return pdf(typeset("document", data, dated=made.dated), name)
+        return pdf(typeset("document", data, dated=content.dated), name)
 
 
 def frame(title: str, office: str, mark: str) -> Data:
@@ -66,12 +70,12 @@ def pdf(made: bytes, name: str, sha256: bytes | None = None) -> Response:
 
     Caches must revalidate every time, because the content may be redacted later.
     """
-    answer = Response(made, mimetype="application/pdf")
-    save_as(answer, f"{name}.pdf", inline=True)
-    answer.set_etag((sha256 or hashlib.sha256(made).digest()).hex())
-    answer.cache_control.no_cache = True
-    answer.make_conditional(request)
-    return answer
+    response = Response(made, mimetype="application/pdf")
+    save_as(response, f"{name}.pdf", inline=True)
+    response.set_etag((sha256 or hashlib.sha256(made).digest()).hex())
+    response.cache_control.no_cache = True
+    response.make_conditional(request)
+    return response
 
 
 # Content blocks
@@ -99,8 +103,8 @@ def facts(lines: Sequence[tuple[Any, Any]]) -> Data:
 
 def numbered(texts: Sequence[str], notes: Sequence[Sequence[str]] = ()) -> Data:
     """Return a block of numbered paragraphs, with `notes[n]` below `texts[n]`."""
-    below = [list(map(str, notes[n])) if n < len(notes) else [] for n in range(len(texts))]
-    return {"kind": "numbered", "items": [[str(text), below[n]] for n, text in enumerate(texts)]}
+    item_notes = [list(map(str, notes[index])) if index < len(notes) else [] for index in range(len(texts))]
+    return {"kind": "numbered", "items": [[str(text), item_notes[index]] for index, text in enumerate(texts)]}
 
 
 def table(
@@ -123,13 +127,17 @@ def signatures(labels: Sequence[str]) -> Data:
 
 def listing(title: str, columns: Sequence[tuple[Any, str]], rows: Sequence[Sequence[str]]) -> Data:
     """Return a table's template data, with computed column widths; `columns` are (label, kind)."""
-    texts = [[str(label), *(row[n] for row in rows)] for n, (label, _kind) in enumerate(columns)]
-    shares = [_share(kind, texts[n]) for n, (_label, kind) in enumerate(columns)]
-    least = [max(map(width, texts[n])) if share == "auto" else LEAST for n, share in enumerate(shares)]
+    texts = [[str(label), *(row[index] for row in rows)] for index, (label, _kind) in enumerate(columns)]
+    weights = [_share(kind, texts[index]) for index, (_label, kind) in enumerate(columns)]
+    min_widths = [
+        max(map(width, texts[index])) if weight == "auto" else LEAST for index, weight in enumerate(weights)
+    ]
     return {
         "title": str(title),
-        "columns": [[str(label), kind, shares[n]] for n, (label, kind) in enumerate(columns)],
-        "least": sum(least) + len(least) if set(shares) != {"auto"} else 0,  # includes cell padding
+        "columns": [[str(label), kind, weights[index]] for index, (label, kind) in enumerate(columns)],
+        "least": sum(min_widths) + len(min_widths)
+        if set(weights) != {"auto"}
+        else 0,  # includes cell padding
         "rows": [list(row) for row in rows],
     }
 

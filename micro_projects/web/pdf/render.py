@@ -63,26 +63,26 @@ def picture(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes
 
 
 def _compiled(
-    template: str, data: Mapping[str, Any], dated: datetime, images: Sequence[str] = (), **how: Any
+    template: str, data: Mapping[str, Any], dated: datetime, images: Sequence[str] = (), **options: Any
 ) -> bytes:
     """Compile a print template with sanitised `data`; `how` gives the Typst output options."""
     local = dated.astimezone(ZONE)
     stamp = [local.year, local.month, local.day, local.hour, local.minute, local.second]
     clean = _clean(dict(data))
-    told = {**clean, "dated": stamp, "missing": [_named(char) for char in unprintable(data)]}
-    given = {"data": json.dumps(told, ensure_ascii=False), "images": json.dumps(images)}
+    payload = {**clean, "dated": stamp, "missing": [_named(char) for char in unprintable(data)]}
+    inputs = {"data": json.dumps(payload, ensure_ascii=False), "images": json.dumps(images)}
     return compiler.run(
-        {"input": str(TEMPLATES / f"{template}.typ"), "root": str(TEMPLATES), "sys_inputs": given, **how}
+        {"input": str(TEMPLATES / f"{template}.typ"), "root": str(TEMPLATES), "sys_inputs": inputs, **options}
     )
 
 
 def on_one_side(template: str, data: Mapping[str, Any], *, dated: datetime) -> bytes:
     """Render a PDF like `typeset`, switching to a denser layout if that makes it fit on one page."""
-    plain = typeset(template, data, dated=dated)
-    if pages(plain) != 2:  # three pages will not become one
-        return plain
+    normal = typeset(template, data, dated=dated)
+    if pages(normal) != 2:  # three pages will not become one
+        return normal
     dense = typeset(template, {**data, "dense": True}, dated=dated)
-    return dense if pages(dense) == 1 else plain
+    return dense if pages(dense) == 1 else normal
 
 
 def pages(pdf: bytes) -> int:
@@ -139,11 +139,11 @@ def printable(text: str) -> str:
     return _NO_BREAK.sub(lambda word: word.group() + _BREAK, lines)
 
 
-def _on_the_line(found: re.Match[str]) -> str:
+def _on_the_line(match: re.Match[str]) -> str:
     """Rewrite a superscript or subscript that the fonts lack with ``^`` or ``_``."""
-    if all(map(_has, found[0])):
-        return found[0]
-    return ("^" if found[1] else "_") + unicodedata.normalize("NFKC", found[0]) + (" " if found[2] else "")
+    if all(map(_has, match[0])):
+        return match[0]
+    return ("^" if match[1] else "_") + unicodedata.normalize("NFKC", match[0]) + (" " if match[2] else "")
 
 
 @cache
@@ -160,20 +160,20 @@ def _pronounce(char: str) -> str:
         return ""
     from pypinyin import pinyin  # imported lazily to keep start-up fast
 
-    reading = "".join(one[0] for one in pinyin(char, errors="ignore"))
+    reading = "".join(readings[0] for readings in pinyin(char, errors="ignore"))
     return f"({reading})" if reading and all(map(_has, reading)) else ""
 
 
 def _shapeless(char: str) -> bool:
     """Return whether a character is invisible: a control, a format character or a variation selector."""
-    selects = 0xFE00 <= ord(char) <= 0xFE0F or 0xE0000 <= ord(char) < 0xF0000
-    return selects or unicodedata.category(char) in ("Cc", "Cf")
+    is_variation_selector = 0xFE00 <= ord(char) <= 0xFE0F or 0xE0000 <= ord(char) < 0xF0000
+    return is_variation_selector or unicodedata.category(char) in ("Cc", "Cf")
 
 
 def _spelled(char: str) -> str:
     """Return a character's NFKC equivalent if the fonts cover it, else ""."""
-    plain = unicodedata.normalize("NFKC", standardize_characters(char)).replace("\u2044", "/")
-    return plain if all(map(_has, plain)) else ""
+    normalized = unicodedata.normalize("NFKC", standardize_characters(char)).replace("\u2044", "/")
+    return normalized if all(map(_has, normalized)) else ""
 
 
 def _lacking(char: str) -> bool:
@@ -200,8 +200,8 @@ def drawn_secret(address: str) -> str:
 
 def _drawn(code: segno.QRCode) -> str:
     """Return a QR code as inline SVG."""
-    drawn: str = code.svg_inline(scale=1, border=4, omitsize=True)
-    return drawn
+    svg: str = code.svg_inline(scale=1, border=4, omitsize=True)
+    return svg
 
 
 # Font coverage
@@ -235,15 +235,15 @@ def _cmap(font: Path) -> bytes:
 def _code_points(cmap: bytes) -> bytes:
     """Return one byte per code point: 1 where a format 12 subtable of the ``cmap`` has a glyph (OpenType 1.9)."""
     (count,) = struct.unpack_from(">H", cmap, 2)
-    found = bytearray(_PLANES)
-    for n in range(count):
-        (offset,) = struct.unpack_from(">I", cmap, 4 + 8 * n + 4)
-        (form,) = struct.unpack_from(">H", cmap, offset)
-        if form != 12:
+    coverage = bytearray(_PLANES)
+    for index in range(count):
+        (offset,) = struct.unpack_from(">I", cmap, 4 + 8 * index + 4)
+        (subtable_format,) = struct.unpack_from(">H", cmap, offset)
+        if subtable_format != 12:
             continue
         (groups,) = struct.unpack_from(">I", cmap, offset + 12)
         for group in range(groups):
             first, last, glyph = struct.unpack_from(">III", cmap, offset + 16 + 12 * group)
             first += glyph == 0  # glyph 0 is the missing-character glyph
-            found[first : min(last + 1, _PLANES)] = b"\x01" * (min(last + 1, _PLANES) - first)
-    return bytes(found)
+            coverage[first : min(last + 1, _PLANES)] = b"\x01" * (min(last + 1, _PLANES) - first)
+    return bytes(coverage)

@@ -55,7 +55,7 @@ class Provider:
 @pytest.fixture
 def provider() -> Iterator[Provider]:
     """Both servers."""
-    made = Provider()
+    fake = Provider()
 
     class Answering(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
@@ -64,11 +64,11 @@ def provider() -> Iterator[Provider]:
         def do_POST(self) -> None:
             body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
             asked = urlsplit(self.path)
-            made.told.append((asked.path, body | {k: v[0] for k, v in parse_qs(asked.query).items()}))
-            self._answer(made.body)
+            fake.told.append((asked.path, body | {k: v[0] for k, v in parse_qs(asked.query).items()}))
+            self._answer(fake.body)
 
         def _answer(self, written: bytes) -> None:
-            self.send_response(made.answers.pop(0) if made.answers and self.command == "POST" else 200)
+            self.send_response(fake.answers.pop(0) if fake.answers and self.command == "POST" else 200)
             self.send_header("Content-Type", "application/json")
             self.send_header("Content-Length", str(len(written)))
             self.end_headers()
@@ -81,11 +81,11 @@ def provider() -> Iterator[Provider]:
     thread = threading.Thread(target=web.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True)
     thread.start()
     with socket.create_server(("127.0.0.1", 0)) as free:
-        made.mail_port = free.getsockname()[1]
-    mail = Controller(made, hostname="127.0.0.1", port=made.mail_port)
+        fake.mail_port = free.getsockname()[1]
+    mail = Controller(fake, hostname="127.0.0.1", port=fake.mail_port)
     mail.start()
-    made.address = f"http://127.0.0.1:{web.server_port}"
-    yield made
+    fake.address = f"http://127.0.0.1:{web.server_port}"
+    yield fake
     mail.stop()
     web.shutdown()
     web.server_close()

@@ -61,7 +61,7 @@ def send_after(visits, **delay):
 
 
 def run_doctor():
-    return " ".join(one.what for check in checks.CHECKS for one in check())
+    return " ".join(finding.what for check in checks.CHECKS for finding in check())
 
 
 def test_an_outage_shows_everywhere_until_it_ends(visits, cloud, caplog):
@@ -154,7 +154,7 @@ def test_a_failed_announcement_reaches_account_holders_on_paper(visits, cloud, f
     failed = select(Dispatch.person_id).where(
         Dispatch.state == "given_up", Dispatch.said.contains("开始征集")
     )
-    added = {one.person_id for one in set(paper_queries.waiting(announcement)) - before}
+    added = {recipient.person_id for recipient in set(paper_queries.waiting(announcement)) - before}
     assert added == set(db.session.scalars(failed)) != set()
     assert "Undelivered" in run_doctor()
 

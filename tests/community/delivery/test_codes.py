@@ -35,7 +35,7 @@ def residents(inside, founded):
     """The roll: two without an account whose telephone is known, and one whose is not."""
     with begin_write() as at:
         db.session.execute(update(RollEntry).values(removed_at=at, removed_reason="moved"))
-        made = [
+        persons = [
             people.add_person(CLOCK_ACTOR, name, at, phone=phone, national_id=number)
             for name, phone, number in (
                 ("周一", "13900000001", "11010519491231002X"),
@@ -43,9 +43,9 @@ def residents(inside, founded):
                 ("周三", "", ""),
             )
         ]
-        for one in made:
-            people.enrol(founded.community, None, one.id, "9-901", at)
-    return made
+        for person in persons:
+            people.enrol(founded.community, None, person.id, "9-901", at)
+    return persons
 
 
 def sign_in(client, login="worker1"):
@@ -67,8 +67,8 @@ def press(client, who="roll"):
 
 def code_in(provider, phone):
     """What the message to a telephone says last: the code, and the address that carries it."""
-    said = [text for to, text in provider.sms if to == phone][-1]
-    code, link = re.search(r"激活码：([\w-]{14})。.* http\S+/activate#(\S+)", said).groups()
+    sms = [text for to, text in provider.sms if to == phone][-1]
+    code, link = re.search(r"激活码：([\w-]{14})。.* http\S+/activate#(\S+)", sms).groups()
     assert code == link
     return code
 
@@ -158,13 +158,13 @@ def test_who_cannot_be_reached_is_refused_and_who_may_not_help_too(client, app, 
 
 
 def test_a_forgotten_password_is_renewed_by_the_telephone_on_the_roll(client, app, residents, provider):
-    said = {"name": "周一", "national_id": "11010519491231002X", "phone": "13900000001"}
-    page = client.post("/register", data=said, follow_redirects=True)
+    identity = {"name": "周一", "national_id": "11010519491231002X", "phone": "13900000001"}
+    page = client.post("/register", data=identity, follow_redirects=True)
     assert "已经发到您登记的手机" in page.text
     assert client.get("/register/password").status_code != 200, "knowing it all is not enough"
     sent(app)
     first = code_in(provider, "13900000001")
-    client.post("/register", data=said)
+    client.post("/register", data=identity)
     sent(app)
     assert "已经作废" in client.post("/activate", data={"code": first}).text
     client.post("/activate", data={"code": code_in(provider, "13900000001")})
@@ -173,12 +173,14 @@ def test_a_forgotten_password_is_renewed_by_the_telephone_on_the_roll(client, ap
 
 
 def test_a_phone_changed_online_recovers_no_account_for_a_week(app, clock, residents, provider):
-    said = {"name": "周一", "national_id": "11010519491231002X", "phone": "13900000077"}
+    identity = {"name": "周一", "national_id": "11010519491231002X", "phone": "13900000077"}
     with begin_write() as now:
-        request_actions.change_phone(Actor(residents[0].id, "周一"), said["national_id"], said["phone"], now)
+        request_actions.change_phone(
+            Actor(residents[0].id, "周一"), identity["national_id"], identity["phone"], now
+        )
     assert "手机号刚刚改过" in everything(app)
     visitor, worker = app.test_client(), app.test_client()
-    assert visitor.post("/register", data=said).location == "/register/address"
+    assert visitor.post("/register", data=identity).location == "/register/address"
     assert db.session.query(Activation).count() == 0
     visitor.post("/register/address", data={"place": "FT-LH", "household": "9-901"})
     sign_in(worker)
@@ -187,7 +189,7 @@ def test_a_phone_changed_online_recovers_no_account_for_a_week(app, clock, resid
     assert "改过手机号，打这个电话不能证明是本人" in page
     assert "拨打名册上原有的电话" not in page
     clock.forward(timedelta(days=7, minutes=1))
-    assert app.test_client().post("/register", data=said).location.startswith("/activate")
+    assert app.test_client().post("/register", data=identity).location.startswith("/activate")
 
 
 def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provider):
@@ -199,9 +201,9 @@ def test_a_new_telephone_shows_that_it_is_theirs(client, app, residents, provide
     page = client.post("/account/phone", data=new, follow_redirects=True)
     assert "短信里的 6 位数字" in page.text
     sent(app)
-    ((phone, said),) = provider.sms
+    ((phone, sms),) = provider.sms
     assert phone == "13900000077"
-    code = re.search(r"\d{6}", said)[0]
+    code = re.search(r"\d{6}", sms)[0]
     assert everything(app).count(code) == before.count(code), "any six digits may stand there already"
     wrong = f"{(int(code) + 1) % 1_000_000:06d}"
     at = "/account/phone/code"
@@ -224,8 +226,8 @@ def test_a_new_telephone_sent_twice_gets_one_code_which_serves(app, clock, resid
         del kept["handed"]
     asking = visits.presses("resident01", page, "/phone", **new)
     sent(app)
-    ((_, said),) = provider.sms
-    visits.presses("resident01", asking, "/code", code=re.search(r"\d{6}", said)[0])
+    ((_, sms),) = provider.sms
+    visits.presses("resident01", asking, "/code", code=re.search(r"\d{6}", sms)[0])
     assert queries.secret(queries.account("resident01").person_id, "phone") == "13900000077"
     clock.forward(timedelta(minutes=11))
     visits.presses("resident01", page, "/phone", 303, **new)  # it lives no longer for that
@@ -247,7 +249,7 @@ def test_a_press_that_is_named_again_spares_no_number_and_brings_no_old_code(app
         db.session.execute(text("DELETE FROM sent_form"))  # as after two days
     visits.sends("resident01", "/account/phone", **new)
     sent(app)
-    assert len({re.search(r"\d{6}", said)[0] for _, said in provider.sms}) == 2
+    assert len({re.search(r"\d{6}", sms)[0] for _, sms in provider.sms}) == 2
 
 
 def test_an_e_mail_names_no_code_in_its_subject(client, app, residents, provider):
@@ -277,7 +279,7 @@ def test_two_who_press_together_send_one_code_to_each(app, founded, residents, p
     with counted() as asked:
         sent(app)
     assert sorted(to for to, _ in provider.sms) == ["13900000001", "13900000002"]
-    assert sum(one.startswith("UPDATE activation") for one in asked) == 1
+    assert sum(statement.startswith("UPDATE activation") for statement in asked) == 1
 
 
 def test_a_message_whose_number_a_restore_gave_again_is_no_repeat_to_the_provider(
@@ -287,7 +289,10 @@ def test_a_message_whose_number_a_restore_gave_again_is_no_repeat_to_the_provide
     press(client)
     first, second = db.session.query(Dispatch).all()
     again = Dispatch(key=first.key, channel=second.channel, said=second.said, sealed=second.sealed)
-    ids = [sending.composed(one, json.loads(one.said), "", "0").key for one in (first, first, again)]
+    ids = [
+        sending.composed(dispatch, json.loads(dispatch.said), "", "0").key
+        for dispatch in (first, first, again)
+    ]
     assert (ids[0] == ids[1], ids[0] == ids[2]) == (True, False)
 
 

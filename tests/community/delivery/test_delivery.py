@@ -89,8 +89,8 @@ def test_at_once_what_has_a_deadline_the_rest_as_one_in_the_evening(story, provi
 def test_everybody_on_the_roll_hears_of_the_vote_and_no_voter_is_reminded(story, provider, clock):
     with begin_write() as at:
         for n in range(3):
-            one = people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}")
-            people.enrol(story.founded.community, None, one.id, f"9-90{n}", at)
+            person = people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}")
+            people.enrol(story.founded.community, None, person.id, f"9-90{n}", at)
     choose(story, "resident03", "wecom", VOTE, "zhang.san")
     story.open_cycle()
     sent(story.app)
@@ -115,8 +115,8 @@ def test_everybody_on_the_roll_hears_of_the_vote_and_no_voter_is_reminded(story,
     assert {phone for phone, text in provider.sms if "还没有投的请抓紧" in text} == set(began)
     assert not [body for path, body in provider.told if path.endswith("message/send")]
     author = story.actor("resident01").id
-    told = [row.said for row in db.session.query(Dispatch) if row.person_id != author]
-    assert not any("长者饭堂" in said for said in told), "never a choice"
+    payloads = [row.said for row in db.session.query(Dispatch) if row.person_id != author]
+    assert not any("长者饭堂" in payload for payload in payloads), "never a choice"
 
 
 @pytest.mark.each_database
@@ -225,7 +225,7 @@ def test_letters_of_many_are_sent_on_by_a_few_acts_each_as_they_chose(story, pro
             )
     with counted() as asked:
         tick(story.app)
-    assert sum(one.startswith("INSERT INTO due_work") for one in asked) < 10
+    assert sum(statement.startswith("INSERT INTO due_work") for statement in asked) < 10
     sent(story.app)
     assert sorted((to, text.partition("号")[0]) for to, text in provider.sms) == [
         (phone, f"请{person}") for phone, person in zip(phones, many, strict=True)
@@ -240,14 +240,14 @@ def test_each_thing_that_is_followed_has_its_line_and_its_link(story, provider, 
     sent(story.app)
     choose(story, "resident30", "mail", address="thirty@example.cn")
     with begin_write() as at:
-        for one in followed:
-            inbox.let_follow([story.actor("resident30").id], one.ref, at)
-            hooks.moved(one, "screen_in", at)
+        for proposal in followed:
+            inbox.let_follow([story.actor("resident30").id], proposal.ref, at)
+            hooks.moved(proposal, "screen_in", at)
     sent(story.app, clock, timedelta(days=1))
     (text,) = [mail.get_content() for mail in provider.mails]
-    for one in followed:
-        assert f"《{one.title}》" in text
-        assert f"http://127.0.0.1/proposals/{one.code}" in text
+    for proposal in followed:
+        assert f"《{proposal.title}》" in text
+        assert f"http://127.0.0.1/proposals/{proposal.code}" in text
 
 
 @pytest.mark.parametrize(("days", "told"), [(3, 1), (-3, 0)])
@@ -263,8 +263,8 @@ def test_who_chose_nothing_hears_at_once_of_a_meeting_to_come(story, provider, d
 def test_a_failed_reminder_does_not_tell_who_voted_of_those_whose_number_is_refused(story, provider, clock):
     with begin_write() as at:
         two = [people.add_person(CLOCK_ACTOR, f"无账号{n}", at, phone=f"1390000000{n}").id for n in range(2)]
-        for n, one in enumerate(two):
-            people.enrol(story.founded.community, None, one, f"9-90{n}", at)
+        for n, person_id in enumerate(two):
+            people.enrol(story.founded.community, None, person_id, f"9-90{n}", at)
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
     story.freeze()
@@ -277,24 +277,28 @@ def test_a_failed_reminder_does_not_tell_who_voted_of_those_whose_number_is_refu
     story.to(rules.awake(story.round.closes_at - timedelta(hours=20), ZONE))
     sent(story.app)
     reminder = db.session.query(Announcement).filter(Announcement.key.contains("-ends-")).one()
-    assert {one.person_id for one in paper_queries.waiting(reminder, two)} == set(two)
+    assert {recipient.person_id for recipient in paper_queries.waiting(reminder, two)} == set(two)
     failed = (
         db.session.query(Dispatch)
         .filter(Dispatch.state == "given_up", Dispatch.said.contains(reminder.key))
         .all()
     )
-    assert {one.person_id for one in failed} & set(two) == {two[1]}
-    listed = [one for one, _name in queries.given_up(clock.now() - timedelta(days=30), 5000)]
-    assert sorted(one.person_id for one in listed if one.person_id in two) == two, "the first call alone"
+    assert {dispatch.person_id for dispatch in failed} & set(two) == {two[1]}
+    listed = [dispatch for dispatch, _name in queries.given_up(clock.now() - timedelta(days=30), 5000)]
+    assert sorted(dispatch.person_id for dispatch in listed if dispatch.person_id in two) == two, (
+        "the first call alone"
+    )
     slips = undelivered.list_undelivered([story.founded.place().path], clock.now())
-    assert not {one.id for one in failed if one.person_id} & {one.id for one in (*listed, *slips)}
+    assert not {dispatch.id for dispatch in failed if dispatch.person_id} & {
+        dispatch.id for dispatch in (*listed, *slips)
+    }
 
 
 @pytest.mark.each_database
 def test_a_call_to_vote_that_still_waits_does_not_leave_once_the_round_is_void(story, provider, clock):
     with begin_write() as at:
-        one = people.add_person(CLOCK_ACTOR, "无账号", at, phone="13900000000")
-        people.enrol(story.founded.community, None, one.id, "9-901", at)
+        person = people.add_person(CLOCK_ACTOR, "无账号", at, phone="13900000000")
+        people.enrol(story.founded.community, None, person.id, "9-901", at)
     choose(story, "resident03", "wecom", VOTE, "zhang.san")
     story.open_cycle()
     story.advance({"长者饭堂": 60_000})
@@ -308,7 +312,7 @@ def test_a_call_to_vote_that_still_waits_does_not_leave_once_the_round_is_void(s
     voids.void(story)
     clock.move_to(rules.awake(clock.now(), ZONE))
     sent(story.app)
-    told = [str(body) for _, body in provider.told]
-    assert not [body for body in told if "投票开始了" in body]
+    bodies = [str(body) for _, body in provider.told]
+    assert not [body for body in bodies if "投票开始了" in body]
     for whom in ("13900000000", "zhang.san", "robot-key"):
-        assert [body for body in told if whom in body and "已经作废" in body]
+        assert [body for body in bodies if whom in body and "已经作废" in body]

@@ -51,9 +51,9 @@ def story(inside, clock, founded):
 def person(story):
     """On the roll with a telephone, and without an account."""
     with begin_write() as at:
-        one = people.add_person(CLOCK_ACTOR, "周一", at, phone=PHONE, national_id=NUMBER)
-        people.enrol(story.founded.community, None, one.id, "9-901", at)
-    return one.id
+        resident = people.add_person(CLOCK_ACTOR, "周一", at, phone=PHONE, national_id=NUMBER)
+        people.enrol(story.founded.community, None, resident.id, "9-901", at)
+    return resident.id
 
 
 def heard(story, provider, after=timedelta(), phone=PHONE):
@@ -94,7 +94,7 @@ def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, 
     story.ask_for_ideas()
     proposal = story.propose("长者饭堂", 40_000)
     before = len(heard(story, provider))
-    for send, msgid, told in (
+    for send, msgid, expected_count in (
         (proposals.send, proposals.SCREENED_IN, 0),
         (proposals.send, proposals.SCREENED_OUT, 1),
         (proposals.send, proposals.AMEND, 1),
@@ -106,7 +106,7 @@ def test_an_author_hears_of_what_they_must_answer_though_it_names_no_day(story, 
     ):
         with begin_write() as at:
             send([person], msgid, proposal, at)
-        before += told
+        before += expected_count
         assert len(heard(story, provider)) == before, msgid
 
 
@@ -143,7 +143,7 @@ def test_a_deadline_that_passed_while_its_message_waited_is_not_sent(story, pers
         inbox.send_notification([person], late, "/late", at, at_once=True)
     (text,) = heard(story, provider, timedelta(hours=2))
     assert "已经逾期" in text
-    assert sorted(one.state for one in db.session.query(Dispatch)) == ["late", "sent"]
+    assert sorted(dispatch.state for dispatch in db.session.query(Dispatch)) == ["late", "sent"]
 
 
 @pytest.mark.each_database
@@ -155,8 +155,8 @@ def test_who_has_no_inbox_to_open_has_an_sms_for_each_matter(story, person, prov
                 [person, other], build_message(ANSWER, until=at + timedelta(days=2)), f"/matter/{n}", at
             )
     texts = heard(story, provider)
-    assert sorted(int(re.search(r"/matter/(\d)", one)[1]) for one in texts) == [*range(rules.APART + 1)]
-    assert sum("还有 2 条" in one for one in texts) == 1
+    assert sorted(int(re.search(r"/matter/(\d)", text)[1]) for text in texts) == [*range(rules.APART + 1)]
+    assert sum("还有 2 条" in text for text in texts) == 1
     assert len(provider.sms) == len(texts) + 1, "one for who has an account"
 
 

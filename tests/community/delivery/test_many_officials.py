@@ -30,10 +30,10 @@ def visits(inside: Flask, clock: ManualClock) -> Visits:
 def officials(visits: Visits, founded: Founded) -> list[int]:
     with begin_write() as now:
         by, place = founded.actor("admin", now), places.place("FT-LH")
-        made = [actions.add_person(by, "周一", now, phone=f"1370000{n:04d}").id for n in range(MANY)]
-        for one in made:
-            actions.add_role_holding(by, place.id, one, "mediator", now.date(), None, now)
-    return made
+        person_ids = [actions.add_person(by, "周一", now, phone=f"1370000{n:04d}").id for n in range(MANY)]
+        for person_id in person_ids:
+            actions.add_role_holding(by, place.id, person_id, "mediator", now.date(), None, now)
+    return person_ids
 
 
 def test_the_last_is_counted_and_sent_a_code(visits: Visits, officials: list[int]) -> None:

@@ -29,11 +29,11 @@ PRINT = "打印通知条（PDF）"
 @pytest.fixture
 def story(inside, clock, founded, provider):
     """Ideas are asked for; on the roll are two who share a door, one without a door, one with a telephone, one account."""
-    made = Story(inside, clock, founded)
+    scenario = Story(inside, clock, founded)
     with begin_write() as at:
         db.session.execute(
             update(RollEntry)
-            .where(RollEntry.person_id != made.actor("resident01").id)
+            .where(RollEntry.person_id != scenario.actor("resident01").id)
             .values(removed_at=at, removed_reason="moved")
         )
         for name, phone, door in (
@@ -42,11 +42,11 @@ def story(inside, clock, founded, provider):
             ("周三", "", ""),
             ("周四", "13900000004", "9-902"),
         ):
-            one = people.add_person(CLOCK_ACTOR, name, at, phone=phone)
-            people.enrol(founded.community, None, one.id, door, at)
-    made.open_cycle()
-    made.ask_for_ideas()
-    return made
+            person = people.add_person(CLOCK_ACTOR, name, at, phone=phone)
+            people.enrol(founded.community, None, person.id, door, at)
+    scenario.open_cycle()
+    scenario.ask_for_ideas()
+    return scenario
 
 
 def sent(story):
@@ -73,18 +73,18 @@ def test_one_slip_for_each_door_and_none_twice(client, story):
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
     assert "3 位居民收不到通知" in client.get("/desk").text
     assert "3 人还不知道" in client.get(AT).text
-    said = words(pressed(client))
-    assert said.count("开始征集") == 2
-    assert said.count("9-901") == 1
-    assert "周三" in said, "no door is known"
-    assert "周一" not in said
+    text = words(pressed(client))
+    assert text.count("开始征集") == 2
+    assert text.count("9-901") == 1
+    assert "周三" in text, "no door is known"
+    assert "周一" not in text
     page = client.get(AT).text
     assert PRINT not in page
     assert "收不到通知" not in client.get("/desk").text
     rows = db.session.query(Dispatch).filter_by(channel="paper").all()
     assert [row.state for row in rows] == ["sent"] * 3
     again = pressed(client, again=rows[0].at.isoformat())
-    assert words(again) == said, "paper jams"
+    assert words(again) == text, "paper jams"
     assert db.session.query(Dispatch).filter_by(channel="paper").count() == 3
 
 
@@ -117,7 +117,7 @@ def test_a_file_printed_again_has_no_door_of_another_community(client, story):
         moves.removed_at, moves.removed_reason = at, "moved"
         db.session.flush()
         people.enrol(places.place("FT-XM").id, None, moves.person_id, "77-707", at)
-    said = words(
+    text = words(
         pressed(client, again=db.session.query(Dispatch).filter_by(channel="paper")[0].at.isoformat())
     )
-    assert ("9-901" in said, "77-707" in said) == (True, False)
+    assert ("9-901" in text, "77-707" in text) == (True, False)

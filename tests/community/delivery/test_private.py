@@ -30,7 +30,7 @@ def mailed(story, provider, write):
     with begin_write() as at:
         write([story.actor("resident02").id], at)
     sent(story.app, story.clock, timedelta(days=1))
-    return "".join(one["Subject"] + one.get_content() for one in provider.mails)
+    return "".join(mail["Subject"] + mail.get_content() for mail in provider.mails)
 
 
 def matter(story, topic):
@@ -40,12 +40,14 @@ def matter(story, topic):
 
 @pytest.mark.each_database
 def test_who_reported_dishonesty_is_told_only_until_when_to_look(story, provider, client):
-    one = matter(story, "honesty")
-    told = mailed(
-        story, provider, lambda who, at: matters.notify_about_request(who, matters.ASK_AGAIN, one, at)
+    service_request = matter(story, "honesty")
+    text = mailed(
+        story,
+        provider,
+        lambda who, at: matters.notify_about_request(who, matters.ASK_AGAIN, service_request, at),
     )
-    assert [word for word in ("长者饭堂", "M-17", "反映", "matters") if word in told] == []
-    assert last_minute(one.due_at, lang="zh") in told
+    assert [word for word in ("长者饭堂", "M-17", "反映", "matters") if word in text] == []
+    assert last_minute(service_request.due_at, lang="zh") in text
     client.post("/sign-in", data={"login": "resident02", "password": PASSWORD, "next": ""})
     assert "您反映的“长者饭堂”" in client.get("/letters").text
 
@@ -63,6 +65,6 @@ def test_needs_and_reports_of_words_are_one_line_that_names_none(story, provider
         conduct.to(who, conduct.HID, SimpleNamespace(token="T-17"), at)
         conduct.to(who, conduct.KEPT, SimpleNamespace(token="T-18"), at)
 
-    told = mailed(story, provider, write)
-    assert [word for word in ("需求", "N-17", "举报", "T-1") if word in told] == []
-    assert told.count("/letters") == 1
+    text = mailed(story, provider, write)
+    assert [word for word in ("需求", "N-17", "举报", "T-1") if word in text] == []
+    assert text.count("/letters") == 1

@@ -31,12 +31,12 @@ def visits(inside, clock, founded):
     return Visits(inside, clock)
 
 
-def written(visits, login, channel, address="", words="请答复。"):
+def written(visits, login, channel, address="", text="请答复。"):
     """A letter waits in the queue."""
     with begin_write() as at:
         who = people.actor(people.account(login).person_id, at)
         actions.choose(who, channel, 0, address, at)
-        inbox.send_notification([who.id], build_message("%(words)s", words=words), "/desk", at, at_once=True)
+        inbox.send_notification([who.id], build_message("%(words)s", words=text), "/desk", at, at_once=True)
     tick(visits.app)
 
 
@@ -45,7 +45,7 @@ def sent(visits, after=timedelta(), **other):
     visits.clock.forward(after)
     sending.send_due(visits.app, {**adapters.configured(visits.app.extensions["settings"]), **other})
     counter.fresh()
-    return [one.state for one in db.session.query(Dispatch).order_by(Dispatch.id)]
+    return [dispatch.state for dispatch in db.session.query(Dispatch).order_by(Dispatch.id)]
 
 
 def test_words_of_several_lines_leave_by_e_mail(visits, provider):
@@ -68,20 +68,20 @@ def test_the_longest_reason_leaves_room_for_what_to_do_and_where(visits, provide
 
 
 def test_wecom_is_told_whole_matters_and_how_many_more_there_are(visits, provider):
-    words = "三号楼前坡道加装扶手和防滑条的提案有了新的答复，请查看。" * 2
+    body = "三号楼前坡道加装扶手和防滑条的提案有了新的答复，请查看。" * 2
     with begin_write() as at:
         who = people.actor(people.account("resident02").person_id, at)
         actions.choose(who, "wecom", 0, "two", at)
         for n in range(15):
             inbox.send_notification(
-                [who.id], build_message("%(words)s", words=words), f"/matter/{n}", at, at_once=True
+                [who.id], build_message("%(words)s", words=body), f"/matter/{n}", at, at_once=True
             )
     tick(visits.app)
     assert sent(visits) == ["sent"]
     (text,) = texts_told(provider)
     assert len(text.encode()) <= 2048
-    assert text.count(words) == text.count("/matter/") > 5
-    assert f"还有 {15 - text.count(words)} 条" in text
+    assert text.count(body) == text.count("/matter/") > 5
+    assert f"还有 {15 - text.count(body)} 条" in text
 
 
 @pytest.mark.parametrize(
@@ -143,7 +143,7 @@ def test_a_code_that_somebody_waits_for_goes_before_what_waited_longer(visits, p
     counter.add(visits)
     visits.sends("", "/register", name=counter.NAME, national_id=counter.NUMBER, phone=counter.PHONE)
     counter.fresh()
-    assert [one.sealed is not None for one in queries.due(visits.clock.now(), 2)] == [True, False]
+    assert [dispatch.sealed is not None for dispatch in queries.due(visits.clock.now(), 2)] == [True, False]
 
 
 @pytest.mark.parametrize(("known", "state"), [(True, "sent"), (False, "waiting")])
@@ -171,9 +171,9 @@ def test_a_mail_server_is_believed_only_with_a_certificate(
 def test_doctor_names_a_robot_of_no_community(inside, founded):
     robots = "FT-LH=secret FT-HL=secret FT=secret"
     inside.extensions["settings"] = replace(inside.extensions["settings"], wecom_robots=robots)
-    said = [one.what for check in checks.CHECKS for one in check()]
-    assert [re.search(r"names (\S+),", one)[1] for one in said] == ["FT", "FT-HL"]
-    assert "secret" not in "".join(said)
+    messages = [finding.what for check in checks.CHECKS for finding in check()]
+    assert [re.search(r"names (\S+),", message)[1] for message in messages] == ["FT", "FT-HL"]
+    assert "secret" not in "".join(messages)
 
 
 def test_the_list_of_what_did_not_arrive_says_when_it_is_cut(visits, provider, monkeypatch):

@@ -143,7 +143,7 @@ def test_sends_are_limited_alike_for_known_and_unknown_numbers(phone, clock, kno
 
 def test_one_address_is_limited(phone):
     numbers = [f"139000001{n:02}" for n in range(sms_rules.PER_ADDRESS + 1)]
-    statuses = [phone.client.post("/sign-in/sms", data={"phone": one}).status_code for one in numbers]
+    statuses = [phone.client.post("/sign-in/sms", data={"phone": number}).status_code for number in numbers]
     assert statuses == [303] * sms_rules.PER_ADDRESS + [429]
 
 

@@ -39,8 +39,8 @@ def followed(story: Story, founded, *names: str) -> int:
         ref = Subject("project", journal.new_subject("project", CODE, place.id, place.path).id)
         inbox.let_follow([follower], ref, now)
         about = {"place_id": place.id, "path": place.path, "at": now, "ref": ref, "code": CODE}
-        said = [build_message("经办人%(who)s收到一封信。", who=name) for name in names]
-        entries = [disclose("deliberation.agenda_opinion", one, **about) for one in said]
+        messages = [build_message("经办人%(who)s收到一封信。", who=name) for name in names]
+        entries = [disclose("deliberation.agenda_opinion", message, **about) for message in messages]
         return entries[0].index
 
 
@@ -77,9 +77,9 @@ def test_a_message_that_has_not_left_leaves_without_it(
             delivery.send_on(story.actor("resident02").id, now)
     withhold(story, index)
     sent(story.app, clock, timedelta(days=1))
-    told = "".join(one["Subject"] + one.get_content() for one in provider.mails)
-    assert "张三" not in told
-    assert "李四" in told
+    text = "".join(mail["Subject"] + mail.get_content() for mail in provider.mails)
+    assert "张三" not in text
+    assert "李四" in text
 
 
 def test_neither_letter_nor_message_keeps_a_copy_of_it(story: Story, founded, provider, clock) -> None:

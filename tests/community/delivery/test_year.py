@@ -68,16 +68,16 @@ class Diary:
         db.session.rollback()
         db.session.expire_all()
         today = self.clock.now().astimezone(ZONE)
-        said = [*self.provider.sms, *((mail["To"], mail.get_content()) for mail in self.provider.mails)]
-        for address, text in said:
+        messages = [*self.provider.sms, *((mail["To"], mail.get_content()) for mail in self.provider.mails)]
+        for address, text in messages:
             paragraphs = text.replace("\r\n", "\n").split("\n\n")
-            self.heard[address] += [(f"{today.month}月{today.day}日", one) for one in paragraphs]
+            self.heard[address] += [(f"{today.month}月{today.day}日", paragraph) for paragraph in paragraphs]
 
     def shows(self, address, table):
         """Nothing else, nothing twice."""
         heard = self.heard[address]
         assert [
-            (day, text[: len(said)]) for (day, text), (_, said) in zip(heard, table, strict=True)
+            (day, text[: len(prefix)]) for (day, text), (_, prefix) in zip(heard, table, strict=True)
         ] == table
 
 
@@ -85,8 +85,8 @@ def test_a_voter_and_an_author_who_lacks_a_consent(inside, clock, founded, provi
     story = Story(inside, clock, founded)
     voter, author = "13900000001", "author@example.cn"
     with begin_write() as at:
-        one = people.add_person(CLOCK_ACTOR, "周一", at, phone=voter)
-        people.enrol(founded.community, None, one.id, "9-901", at)
+        person = people.add_person(CLOCK_ACTOR, "周一", at, phone=voter)
+        people.enrol(founded.community, None, person.id, "9-901", at)
         actions.choose(story.actor("resident01"), "mail", 1, author, at)
     diary = Diary(inside, clock, provider)
     story.open_cycle(min_turnout=0)

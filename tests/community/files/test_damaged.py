@@ -30,22 +30,22 @@ def photo(founded, shade: int) -> str:
 
 
 def test_each_file_that_is_not_what_was_uploaded_is_named_once(inside, founded, environment) -> None:
-    def said(*flags: str) -> list[str]:
-        told = CliRunner().invoke(attach(), ["doctor", "--json", *flags], env=environment).stdout
-        return [one["what"] for one in json.loads(told) if one["check"] == "files"]
+    def run_doctor(*flags: str) -> list[str]:
+        output = CliRunner().invoke(attach(), ["doctor", "--json", *flags], env=environment).stdout
+        return [finding["what"] for finding in json.loads(output) if finding["check"] == "files"]
 
     ballot.stamp(environment["MICRO_PROJECTS_DATABASE_URL"])
-    _whole, cut, half, unreadable, gone = (photo(founded, shade) for shade in range(5))
+    _intact, cut, half, unreadable, gone = (photo(founded, shade) for shade in range(5))
     small, large = str(rules.WIDTHS[0]), str(rules.WIDTHS[-1])
-    assert said("--files") == []
+    assert run_doctor("--files") == []
     storage.part(cut, large).write_bytes(storage.read(cut, large)[:-1])
     storage.part(half, small).unlink()
     storage.part(unreadable, large).unlink()
     storage.part(unreadable, large).mkdir()
     storage.discard(gone)
     lost = f"the database names the file {gone}, which is not stored"
-    assert said() == [lost]
-    assert set(said("--files")) == {
+    assert run_doctor() == [lost]
+    assert set(run_doctor("--files")) == {
         lost,
         f"the file {cut}/{large} is damaged; a back-up may have it whole",
         f"the file {half}/{small} is missing; a back-up may have it",

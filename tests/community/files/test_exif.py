@@ -12,15 +12,15 @@ from micro_projects.compat.legacy import community
 
 @pytest.mark.parametrize("nothing", [IFDRational(0, 0), IFDRational(0, 1)])
 def test_a_photo_without_a_fix_says_when_and_not_where(nothing):
-    said = Image.Exif()
-    said.get_ifd(0x8769)[0x9003] = "2026:04:03 14:02:11"
-    said.get_ifd(0x8825).update({1: "N", 2: (nothing,) * 3, 3: "E", 4: (nothing,) * 3})
-    told = community.told(BytesIO(picture(exif=said)))
-    assert (str(told.taken_at), told.spot) == ("2026-04-03 14:02:11+08:00", None)
+    exif = Image.Exif()
+    exif.get_ifd(0x8769)[0x9003] = "2026:04:03 14:02:11"
+    exif.get_ifd(0x8825).update({1: "N", 2: (nothing,) * 3, 3: "E", 4: (nothing,) * 3})
+    metadata = community.told(BytesIO(picture(exif=exif)))
+    assert (str(metadata.taken_at), metadata.spot) == ("2026-04-03 14:02:11+08:00", None)
 
 
 def test_a_photo_whose_clock_was_not_set_says_where():
-    said = Image.Exif()
-    said.get_ifd(0x8769)[0x9003] = "0000:00:00 00:00:00"
-    said.get_ifd(0x8825).update({1: "N", 2: (22.0, 33.0, 0.0), 3: "E", 4: (114.0, 6.0, 0.0)})
-    assert community.told(BytesIO(picture(exif=said))) == (None, (114_100_000, 22_550_000))
+    exif = Image.Exif()
+    exif.get_ifd(0x8769)[0x9003] = "0000:00:00 00:00:00"
+    exif.get_ifd(0x8825).update({1: "N", 2: (22.0, 33.0, 0.0), 3: "E", 4: (114.0, 6.0, 0.0)})
+    assert community.told(BytesIO(picture(exif=exif))) == (None, (114_100_000, 22_550_000))

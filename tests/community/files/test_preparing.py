@@ -48,55 +48,55 @@ def refused(body, by=prepare):
 
 @pytest.mark.parametrize("kind", ["JPEG", "PNG", "WEBP"])
 def test_a_photo_is_kept_in_three_widths(kind):
-    kept = prepare(BytesIO(picture(kind, (2400, 1200))))
-    assert (kept.media, kept.width, kept.height) == ("image/jpeg", 1920, 960)
+    prepared = prepare(BytesIO(picture(kind, (2400, 1200))))
+    assert (prepared.media, prepared.width, prepared.height) == ("image/jpeg", 1920, 960)
     for width in rules.WIDTHS:
-        with Image.open(storage.part(kept.token, str(width))) as shown:
+        with Image.open(storage.part(prepared.token, str(width))) as shown:
             assert shown.size == (width, width // 2)
             assert shown.format == "JPEG"
 
 
 def test_a_small_photo_is_never_enlarged():
-    kept = prepare(BytesIO(picture(size=(300, 200))))
-    assert (kept.width, kept.height) == (300, 200)
-    with Image.open(storage.part(kept.token, "1920")) as shown:
+    prepared = prepare(BytesIO(picture(size=(300, 200))))
+    assert (prepared.width, prepared.height) == (300, 200)
+    with Image.open(storage.part(prepared.token, "1920")) as shown:
         assert shown.size == (300, 200)
 
 
 def test_exif_goes_and_the_picture_stands_upright():
-    said = Image.Exif()
-    said[0x0112] = 6  # turned by a quarter
-    said[0x010E] = "GPS 22.54,114.05"
-    said.get_ifd(0x8825)[1] = "N"
-    kept = prepare(BytesIO(picture(size=(400, 200), exif=said, comment=b"private note")))
-    assert (kept.width, kept.height) == (200, 400)
+    exif = Image.Exif()
+    exif[0x0112] = 6  # turned by a quarter
+    exif[0x010E] = "GPS 22.54,114.05"
+    exif.get_ifd(0x8825)[1] = "N"
+    prepared = prepare(BytesIO(picture(size=(400, 200), exif=exif, comment=b"private note")))
+    assert (prepared.width, prepared.height) == (200, 400)
     for width in rules.WIDTHS:
-        body = storage.part(kept.token, str(width)).read_bytes()
+        body = storage.part(prepared.token, str(width)).read_bytes()
         assert b"Exif" not in body
         assert b"GPS" not in body
         assert b"private note" not in body
 
 
 def test_what_shines_through_becomes_white():
-    made = BytesIO()
-    Image.new("RGBA", (10, 10), (0, 0, 0, 0)).save(made, "PNG")
-    kept = prepare(BytesIO(made.getvalue()))
-    with Image.open(storage.part(kept.token, "480")) as shown:
+    buffer = BytesIO()
+    Image.new("RGBA", (10, 10), (0, 0, 0, 0)).save(buffer, "PNG")
+    prepared = prepare(BytesIO(buffer.getvalue()))
+    with Image.open(storage.part(prepared.token, "480")) as shown:
         assert min(shown.getpixel((5, 5))) > 250
 
 
 @pytest.mark.parametrize("mode", ["L", "P", "LA", "CMYK", "1", "I;16"])
 def test_unusual_colours_are_no_obstacle(mode):
-    made = BytesIO()
-    Image.new(mode, (20, 20)).save(made, "JPEG" if mode == "CMYK" else "PNG")
-    assert prepare(BytesIO(made.getvalue())).media == "image/jpeg"
+    buffer = BytesIO()
+    Image.new(mode, (20, 20)).save(buffer, "JPEG" if mode == "CMYK" else "PNG")
+    assert prepare(BytesIO(buffer.getvalue())).media == "image/jpeg"
 
 
 def test_nothing_of_a_second_file_inside_a_photo_is_kept():
     hidden = b"<script>alert(1)</script>PK\x03\x04"
-    kept = prepare(BytesIO(picture() + hidden))
+    prepared = prepare(BytesIO(picture() + hidden))
     for width in rules.WIDTHS:
-        assert hidden not in storage.part(kept.token, str(width)).read_bytes()
+        assert hidden not in storage.part(prepared.token, str(width)).read_bytes()
 
 
 @pytest.mark.parametrize(
@@ -136,9 +136,9 @@ def test_more_than_twelve_megabytes_is_refused():
 
 
 def test_a_document_is_kept_as_it_came():
-    kept = prepare_document(BytesIO(PDF))
-    assert kept.media == "application/pdf"
-    assert storage.part(kept.token, "document").read_bytes() == PDF
+    prepared = prepare_document(BytesIO(PDF))
+    assert prepared.media == "application/pdf"
+    assert storage.part(prepared.token, "document").read_bytes() == PDF
 
 
 def test_a_field_for_photos_takes_no_document_and_the_other_way_round():
@@ -147,8 +147,8 @@ def test_a_field_for_photos_takes_no_document_and_the_other_way_round():
 
 
 def test_what_was_refused_leaves_nothing_behind():
-    kept = prepare(BytesIO(PDF))
-    discard(kept, None)
+    prepared = prepare(BytesIO(PDF))
+    discard(prepared, None)
     assert not list(storage.tokens())
 
 
@@ -161,9 +161,9 @@ def test_only_our_tokens_name_folders(token):
 def test_an_iphones_photo_is_taken_like_any_other():
     body = (Path(__file__).parent / "phone.heic").read_bytes()
     assert community.told(BytesIO(body)).spot == (114_050_556, 22_533_611)
-    kept = prepare(BytesIO(body))
-    assert (kept.media, kept.width, kept.height) == ("image/jpeg", 96, 64)
-    with Image.open(storage.part(kept.token, "480")) as shown:
+    prepared = prepare(BytesIO(body))
+    assert (prepared.media, prepared.width, prepared.height) == ("image/jpeg", 96, 64)
+    with Image.open(storage.part(prepared.token, "480")) as shown:
         left, right = shown.getpixel((10, 30)), shown.getpixel((85, 30))
     assert left[2] > left[0]
     assert right[0] > right[2]
@@ -171,9 +171,9 @@ def test_an_iphones_photo_is_taken_like_any_other():
 
 def test_a_phones_jpeg_with_a_second_picture_in_it_is_taken():
     depth = Image.new("RGB", (100, 70), "blue")
-    kept = prepare_photo(BytesIO(picture("MPO", save_all=True, append_images=[depth])))
-    assert (kept.width, kept.height) == (1000, 700)
-    with Image.open(storage.part(kept.token, "480")) as shown:
+    prepared = prepare_photo(BytesIO(picture("MPO", save_all=True, append_images=[depth])))
+    assert (prepared.width, prepared.height) == (1000, 700)
+    with Image.open(storage.part(prepared.token, "480")) as shown:
         assert (shown.format, shown.getpixel((5, 5))[0] > 150) == ("JPEG", True)
 
 
@@ -184,15 +184,15 @@ def test_a_field_for_documents_takes_no_iphones_photo_either():
 
 
 def test_a_scan_in_sixteen_bits_of_grey_keeps_its_shades():
-    made = BytesIO()
-    Image.new("I;16", (40, 40), 0x4000).save(made, "PNG")
-    with Image.open(storage.part(prepare(BytesIO(made.getvalue())).token, "480")) as shown:
+    buffer = BytesIO()
+    Image.new("I;16", (40, 40), 0x4000).save(buffer, "PNG")
+    with Image.open(storage.part(prepare(BytesIO(buffer.getvalue())).token, "480")) as shown:
         assert shown.getpixel((20, 20)) == pytest.approx((64, 64, 64), abs=2)
 
 
 def test_a_photo_is_turned_upright_whatever_else_its_camera_wrote():
     turned = struct.pack("<HHII", 0x0112, 3, 1, 6)
     resolution_in_words = struct.pack("<HHI4s", 0x011A, 2, 4, b"n/a\0")
-    said = b"Exif\0\0II*\0" + struct.pack("<IH", 8, 2) + turned + resolution_in_words + bytes(4)
-    kept = prepare(BytesIO(picture(size=(300, 200), exif=said, dpi=(72, 72))))
-    assert (kept.width, kept.height) == (200, 300)
+    exif = b"Exif\0\0II*\0" + struct.pack("<IH", 8, 2) + turned + resolution_in_words + bytes(4)
+    prepared = prepare(BytesIO(picture(size=(300, 200), exif=exif, dpi=(72, 72))))
+    assert (prepared.width, prepared.height) == (200, 300)

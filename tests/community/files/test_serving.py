@@ -133,7 +133,7 @@ def test_bytes_without_a_row_are_found(keep):
 def test_the_back_up_before_an_upgrade_asks_no_newer_column(keep):
     token = keep()
     with counted() as seen:
-        assert (queries.lost(), [one.token for one in queries.named()]) == (set(), [token])
+        assert (queries.lost(), [file.token for file in queries.named()]) == (set(), [token])
     assert "sealed_alt" not in str(seen)
 
 
@@ -169,4 +169,4 @@ def test_what_was_put_there_in_office_is_not_ones_own_afterwards(client, keep, f
     clock.forward(timedelta(days=1))
     own = f"/files/{keep(PDF, by=login, public=False)}/document"
     sign_in(client, login)
-    assert [client.get(one).status_code for one in (address, own)] == [404, 200]
+    assert [client.get(url).status_code for url in (address, own)] == [404, 200]

@@ -72,8 +72,8 @@ def test_after_a_new_log_began_only_what_was_destroyed_is_removed(inside, founde
     with begin_write():
         actions.destroy(queries.file(destroyed.token))
     storage.write(destroyed.token, {"document": PDF})  # out of a back-up's folder that was used twice
-    for one in (destroyed, newer):
-        aged(one.token, 25)
+    for upload in (destroyed, newer):
+        aged(upload.token, 25)
     log_keys.set_aside(settings.keys)
     succession.after_loss(settings.keys, settings.base_url)
     tick(inside)
@@ -82,9 +82,9 @@ def test_after_a_new_log_began_only_what_was_destroyed_is_removed(inside, founde
 
 def test_what_a_row_names_since_the_store_was_listed_stays(inside, founded, clock):
     late, left = (prepare(BytesIO(PDF)) for _ in range(2))
-    for one in (late, left):
-        aged(one.token, 25)
-    [job] = (one for one in jobs.JOBS if one.name == "files.sweep")
+    for upload in (late, left):
+        aged(upload.token, 25)
+    [job] = (candidate for candidate in jobs.JOBS if candidate.name == "files.sweep")
     place = founded.place()
     listed = job.ahead(Due("", clock.now()))
     with begin_write() as now:

@@ -236,10 +236,10 @@ def test_a_letter_is_never_rewritten(write):
 def test_another_persons_row_is_not_found(founded, clock, write):
     write("resident02")
     own, other = (founded.actor(login, clock.now()).id for login in ("resident02", "resident01"))
-    letter_id = letter_ids()[-1]
-    assert queries.letter(own, letter_id).person_id == own
+    notification_id = letter_ids()[-1]
+    assert queries.letter(own, notification_id).person_id == own
     with pytest.raises(Refused, match="no_letter"):
-        queries.letter(other, letter_id)
+        queries.letter(other, notification_id)
 
 
 def test_a_proposals_page_offers_to_follow_it(client, founded, clock, inside):
@@ -257,4 +257,4 @@ def test_a_proposals_page_offers_to_follow_it(client, founded, clock, inside):
         from micro_projects.proposals.proposal import actions as proposal_actions
 
         proposal_actions.withdraw(founded.actor("resident01", now), proposal, now)
-    assert number in {letter.subject_id for letter in db.session.scalars(db.select(Letter))}
+    assert number in {notification.subject_id for notification in db.session.scalars(db.select(Letter))}

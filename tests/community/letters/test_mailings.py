@@ -36,8 +36,8 @@ def write(people, now):
 def letters():
     """Who has one, and in how many ways they read."""
     db.session.rollback()
-    said = (Letter.at, Letter.facts, Letter.url, Letter.weight, Letter.tell_at, Letter.read_at)
-    rows = db.session.execute(select(Letter.person_id, *said).where(Letter.msgid == TEXT)).all()
+    columns = (Letter.at, Letter.facts, Letter.url, Letter.weight, Letter.tell_at, Letter.read_at)
+    rows = db.session.execute(select(Letter.person_id, *columns).where(Letter.msgid == TEXT)).all()
     return sorted(row[0] for row in rows), len({row[1:] for row in rows})
 
 

@@ -124,10 +124,10 @@ def test_the_administrator_prints_for_all_in_office_with_one_press(client, app, 
     assert "印 1 张激活单" in page
     with app.app_context():
         seen = codes.newest(places.place("FT-LH").id)
-    made = client.post(AT, data={"who": "office", "seen": seen})
-    assert made.mimetype == "application/pdf"
-    assert made.data.startswith(b"%PDF")
-    assert made.headers["Cache-Control"] == "no-store"
+    response = client.post(AT, data={"who": "office", "seen": seen})
+    assert response.mimetype == "application/pdf"
+    assert response.data.startswith(b"%PDF")
+    assert response.headers["Cache-Control"] == "no-store"
     twice = client.post(AT, data={"who": "office", "seen": seen})
     assert twice.status_code == 409
     with app.app_context():

@@ -197,7 +197,7 @@ def test_whose_slip_ends_by_a_lot_is_told_and_so_is_the_nearest_administrator(vi
     counter.settle(visits, sms_url="http://127.0.0.1/never-asked")
     with begin_write() as now:
         actions.add_role_holding(CLOCK_ACTOR, founded.community, person, "supervisor", now.date(), None, now)
-    assert [NEEDS_CODE in inbox(counter.person_of(one)) for one in ("worker2", "admin")] == [True, False]
+    assert [NEEDS_CODE in inbox(counter.person_of(login)) for login in ("worker2", "admin")] == [True, False]
     url = db.session.scalar(select(Letter.url).filter_by(msgid=NEEDS_CODE))
     assert "王**" in visits.sees("worker2", url)
     tick(visits.app)
@@ -260,7 +260,10 @@ def test_a_new_administrator_is_not_the_one_asked_to_help_themselves(visits, fou
     person = counter.add(visits)
     slip(founded, person)
     counter.give(visits, NUMBER, "admin")
-    assert [NEEDS_CODE in inbox(one) for one in (person, counter.person_of("admin"))] == [False, True]
+    assert [NEEDS_CODE in inbox(recipient) for recipient in (person, counter.person_of("admin"))] == [
+        False,
+        True,
+    ]
 
 
 def test_who_closed_their_account_is_not_asked_to_change_its_password(visits, founded):

@@ -42,9 +42,11 @@ def test_roll(app, founded, tmp_path):
 
 def test_a_column_is_mapped_once_and_remembered(app, founded, tmp_path):
     file = write(tmp_path, "name,national_id,door,found by\n赵甲,NEW0000001,1,13800000000\n")
-    for told, code in (((), 2), (("door=户号",), 0), (("door=楼",), 2), (("户号",), 2), ((), 0)):
-        options = [word for one in told for word in ("--column", one)]
-        assert run(app, commands.import_roll, file, "--community", "FT-LH", *options).exit_code == code, told
+    for mappings, code in (((), 2), (("door=户号",), 0), (("door=楼",), 2), (("户号",), 2), ((), 0)):
+        options = [word for mapping in mappings for word in ("--column", mapping)]
+        assert run(app, commands.import_roll, file, "--community", "FT-LH", *options).exit_code == code, (
+            mappings
+        )
 
 
 def test_people(app, founded, tmp_path, client):
@@ -56,14 +58,14 @@ def test_people(app, founded, tmp_path, client):
     )
     answer = run(app, commands.import_people, bad)
     assert answer.exit_code == 2
-    for said in (
+    for message in (
         "第 2 行：没有“king”这个角色",
         "第 3 行：账号“officer”已有人使用",
         "第 3 行：没有“NOWHERE”这个辖区",
         "第 4 行：账号只能用",
         "第 4 行：任期的结束日期",
     ):
-        assert said in answer.output
+        assert message in answer.output
     for word in ("council_member", "议事会成员"):
         seat = write(
             tmp_path, head + f"何一,he1,worker,FT-LH,2026-01-01,\n何二,he2,{word},FT-LH,2026-01-01,\n"
@@ -98,7 +100,8 @@ def staff(tmp_path, lines):
 def counts(app):
     with app.app_context():
         return [
-            db.session.scalar(select(func.count()).select_from(one)) for one in (Person, Account, RoleHolding)
+            db.session.scalar(select(func.count()).select_from(model))
+            for model in (Person, Account, RoleHolding)
         ]
 
 
@@ -110,15 +113,15 @@ def printed(answer):
 def test_a_long_table_that_is_broken_off_goes_on_and_makes_nobody_twice(app, founded, tmp_path, client):
     before, file = counts(app), staff(tmp_path, STAFF)
 
-    def power_goes(session, *_):
-        if any(getattr(one, "login", "") == "he7" for one in session.new):
+    def interrupt(session, *_):
+        if any(getattr(row, "login", "") == "he7" for row in session.new):
             raise KeyboardInterrupt
 
-    event.listen(Session, "before_flush", power_goes)
+    event.listen(Session, "before_flush", interrupt)
     try:
         first = run(app, commands.import_people, file)
     finally:
-        event.remove(Session, "before_flush", power_goes)
+        event.remove(Session, "before_flush", interrupt)
     assert (first.exit_code, list(printed(first))) == (1, ["he1", "he5"])
     assert counts(app) == [before[0] + 5, before[1] + 2, before[2] + 6]
     second = run(app, commands.import_people, file)
@@ -224,13 +227,13 @@ def test_calendar(app, founded, tmp_path):
     )
     answer = run(app, place_commands.import_calendar, bad)
     assert answer.exit_code == 2
-    for said in (
+    for message in (
         "第 2 行：“working”",
         "第 3 行：没有写来源",
         "第 4 行：日期和第3行重复",
         "第 5 行：“date”写的是",
     ):
-        assert said in answer.output
+        assert message in answer.output
     with app.app_context():
         assert 2028 not in queries.calendar().years
     good = write(tmp_path, head + "2028-01-03,休,元旦,公告,否\n2028-01-08,班,元旦调休,公告,否\n")
@@ -278,7 +281,7 @@ def test_a_file_names_by_the_role_and_knows_the_unnamed_again(app, founded, tmp_
     assert "3 lines are there already" in run(app, commands.import_people, file).output
     with app.app_context():
         ids = [queries.account(login).person_id for login in ("qian", "sun")]
-        assert [queries.names(ids)[one] for one in ids] == ["钱**", "孙两职"]
+        assert [queries.names(ids)[person_id] for person_id in ids] == ["钱**", "孙两职"]
         assert "admin" in queries.actor(ids[1], now()).roles
 
 

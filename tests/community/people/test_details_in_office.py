@@ -19,9 +19,9 @@ KEPT = "不照文件改"
 @pytest.fixture
 def person(visits: Visits) -> int:
     """On the roll, and in office."""
-    made = counter.add(visits)
+    person_id = counter.add(visits)
     counter.give(visits, NUMBER, "finance")
-    return made
+    return person_id
 
 
 def is_unchanged(person: int) -> bool:

@@ -128,8 +128,8 @@ def test_the_command_line_says_the_same(visits, inside, tmp_path):
     file = tmp_path / "roll.csv"
     file.write_text("姓名,证件号码,户号,网格\n赵甲,NEW0000001,101,第1网格\n赵乙,NEW0000002,101,第2网格\n")
     with inside.test_request_context():
-        said = CliRunner().invoke(commands.import_roll, [str(file), "--community", "FT-LH"])
-    assert (said.exit_code, DOUBT in said.output) == (0, True)
+        result = CliRunner().invoke(commands.import_roll, [str(file), "--community", "FT-LH"])
+    assert (result.exit_code, DOUBT in result.output) == (0, True)
 
 
 def test_one_home_written_in_two_ways_has_one_ballot(visits, founded):
@@ -158,7 +158,7 @@ def test_and_for_who_registers_alone(visits, typed, said, kept):
     visits.sends("", "/register", name=counter.NAME, national_id=counter.NUMBER, phone=counter.PHONE)
     visits.sends("", "/register/address", place="FT-LH", household=typed)
     links = visits.opens("worker1", "/c/FT-LH/requests").links
-    page = visits.opens("worker1", next(one for one in links if "/requests/" in one))
+    page = visits.opens("worker1", next(link for link in links if "/requests/" in link))
     visits.presses("worker1", page, "/confirm")
     assert household(counter.NUMBER) == kept
     assert said in page.text
@@ -191,10 +191,10 @@ def test_an_address_keeps_two_homes_apart_whichever_comes_first(visits):
 
 
 def test_nobody_is_put_under_a_bare_door_for_a_namesake_who_stands_there(visits):
-    one, other = counter.NUMBER, "999999196903077224"
-    taken(visits, f"姓名,证件号码,房号\n赵甲,{one},101")
-    taken(visits, f"姓名,证件号码,楼栋,房号\n赵甲,{one},3,101\n赵甲,{other},7,101")
-    assert [household(one), household(other)] == ["101", "7栋101"]
+    number, other = counter.NUMBER, "999999196903077224"
+    taken(visits, f"姓名,证件号码,房号\n赵甲,{number},101")
+    taken(visits, f"姓名,证件号码,楼栋,房号\n赵甲,{number},3,101\n赵甲,{other},7,101")
+    assert [household(number), household(other)] == ["101", "7栋101"]
 
 
 def test_nor_a_family_that_is_written_in_full_for_one_who_joins_it(visits):
@@ -206,20 +206,22 @@ def test_nor_a_family_that_is_written_in_full_for_one_who_joins_it(visits):
 @pytest.mark.each_database
 def test_the_counter_says_that_a_household_lives_in_another_grid(visits, founded):
     brought(visits, "户号,网格", "3栋0502,第1网格", "4栋0502,第2网格")
-    second, said = str(places.grids(founded.community)[1].id), "还有人登记在第1网格"
+    second, warning = str(places.grids(founded.community)[1].id), "还有人登记在第1网格"
     typed = {"national_id": counter.NUMBER, "name": counter.NAME, "household": "3栋0502", "grid": second}
-    assert said in visits.presses("worker1", "/c/FT-LH/roll/new", "/new", **typed).text
+    assert warning in visits.presses("worker1", "/c/FT-LH/roll/new", "/new", **typed).text
     counter.fresh()
     at = f"/c/FT-LH/roll/{queries.entry_of(queries.person_with('national_id', counter.NUMBER)).code}"
     assert "还有人登记在" not in visits.presses("worker1", at, "/mend", household="4栋0502").text
-    assert said in visits.presses("worker1", at, "/mend", household="3栋0502").text
+    assert warning in visits.presses("worker1", at, "/mend", household="3栋0502").text
 
 
 def test_and_so_it_does_before_a_move_is_confirmed(visits):
     brought(visits, "户号,网格", "93栋0502,第2网格")
     visits.sends("resident01", "/account/household", household="93-502")
     links = visits.opens("worker1", "/c/FT-LH/requests").links
-    assert "还有人登记在第2网格" in visits.sees("worker1", next(one for one in links if "/requests/" in one))
+    assert "还有人登记在第2网格" in visits.sees(
+        "worker1", next(link for link in links if "/requests/" in link)
+    )
 
 
 @pytest.mark.parametrize("written", ["第二网格", "网格2", "第 02 网格"])
@@ -235,7 +237,7 @@ def test_activation_slips_go_from_door_to_door(visits, founded, clock):
     brought(visits, "户号", *sorted(doors))
     counter.fresh()
     waiting = activation.residents(founded.community, clock.now(), None)
-    assert [one.person_id for one in waiting[:2]] == [
+    assert [resident.person_id for resident in waiting[:2]] == [
         queries.person_with("national_id", f"NEW000000{sorted(doors).index(door)}") for door in doors[:2]
     ]
     assert activation.residents(founded.community, clock.now(), 1) == waiting[:1]

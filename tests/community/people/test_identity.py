@@ -96,8 +96,8 @@ def test_what_doctor_says_of_somebody_registered_three_times_runs_as_it_stands(i
         for number in range(3):
             actions.add_person(CLOCK_ACTOR, "何一", at, phone="13800000051").token = f"{code[:-1]}{number}"
     (finding,) = checks.one_person_each()
-    for said in finding.what.split(": ")[1].split("; "):
-        words = said.removeprefix("micro-projects people ").split()
-        answer = CliRunner().invoke(commands.people, words, **cli.context_settings)
-        assert (answer.exit_code, answer.output) == (0, f"{words[2]} is {words[1]} now\n")
+    for command in finding.what.split(": ")[1].split("; "):
+        args = command.removeprefix("micro-projects people ").split()
+        answer = CliRunner().invoke(commands.people, args, **cli.context_settings)
+        assert (answer.exit_code, answer.output) == (0, f"{args[2]} is {args[1]} now\n")
     assert list(checks.one_person_each()) == []

@@ -86,7 +86,7 @@ def asked(visits: Visits, number: str) -> str:
     """The counter's page of a request with her name and telephone."""
     visits.sends("", "/register", name=NAME, national_id=number, phone=PHONE)
     visits.sends("", "/register/address", place="FT-LH", household="3-101")
-    return next(one for one in visits.opens("worker1", "/c/FT-LH/requests").links if "/requests/" in one)
+    return next(link for link in visits.opens("worker1", "/c/FT-LH/requests").links if "/requests/" in link)
 
 
 def test_her_own_request_is_confirmed_once_her_document_was_seen(visits, official):
@@ -124,7 +124,7 @@ def test_but_not_by_who_administers_less_than_her_office(visits, official):
     counter.give(visits, "resident01", "admin", "FT-LH-G1")
     typed = {"login": NUMBER, "name": NAME, "phone": PHONE, "role": "mediator", "from_on": "2026-12-01"}
     visits.sends(
-        "resident01", "/people/FT-LH-G1/give", **{f"giving-{key}": one for key, one in typed.items()}
+        "resident01", "/people/FT-LH-G1/give", **{f"giving-{key}": value for key, value in typed.items()}
     )
     counter.fresh()
     assert queries.person_with("national_id", NUMBER) is None

@@ -161,9 +161,9 @@ def test_what_a_dead_process_left_is_carried_on(client: Client, app: Flask, foun
             if done == 500:
                 raise Dies
 
-        one = chain.under_way(place.id)
-        assert one is not None
-        first = Chain(CLOCK_ACTOR, place, one.id, die)
+        pending = chain.under_way(place.id)
+        assert pending is not None
+        first = Chain(CLOCK_ACTOR, place, pending.id, die)
         assert first.take()
         with pytest.raises(Dies):
             first.write_ahead(comparing.renewal(place, people()), leave=False, arrivals=False)
@@ -201,6 +201,9 @@ def test_a_communitys_auditor_reads_whom_a_file_took_off_and_mended(
 def test_a_roll_of_strangers_is_compared_once(inside: Flask, founded: Any) -> None:
     with counted() as asked:
         take_over(founded.place(), people())
-    assert sum("person_key.wrapped" in one and "roll_entry.place_id" in one for one in asked) == 1
+    assert (
+        sum("person_key.wrapped" in statement and "roll_entry.place_id" in statement for statement in asked)
+        == 1
+    )
     assert size(founded.place()) == MANY
     assert chain.under_way(founded.community) is None

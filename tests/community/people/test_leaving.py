@@ -88,8 +88,8 @@ def test_whose_account_it_is_is_shown_before_it_is_closed(visits: Visits) -> Non
     assert is_in(visits, "worker2")
     person = leaves_office(visits, "worker2")
     shown = visits.presses("admin", "/people/FT-LH", "/close", **{"closing-login": "worker2"})
-    for said in (queries.names([person])[person], "worker2", "莲花社区", "不能恢复"):
-        assert said in shown.text
+    for expected in (queries.names([person])[person], "worker2", "莲花社区", "不能恢复"):
+        assert expected in shown.text
     assert is_in(visits, "worker2")
     counter.give(visits, "worker2", "mediator")
     visits.presses("admin", shown, "/close", 409)

@@ -19,4 +19,4 @@ def test_who_asked_last_is_listed_too(visits: Visits) -> None:
         for n in range(rules.MOST_WAITING):
             actions.ask(Actor(None, ""), place, "register", {"name": f"周{n}"}, now)
     links = visits.opens("worker1", "/c/FT-LH/requests").links
-    assert len({one for one in links if "/requests/" in one}) == rules.MOST_WAITING
+    assert len({link for link in links if "/requests/" in link}) == rules.MOST_WAITING

@@ -36,10 +36,10 @@ def test_everything_is_there_to_see_and_to_take_along(
     assert name
     assert sign_in(client, "resident07") == 303
     assert name in client.get("/account/data").text
-    told = json.loads(client.get("/account/data.json").data)
-    assert told["登记的信息"]["姓名"] == name
-    assert told["账号"] == "resident07"
-    assert told["名册登记"]
+    export = json.loads(client.get("/account/data.json").data)
+    assert export["登记的信息"]["姓名"] == name
+    assert export["账号"] == "resident07"
+    assert export["名册登记"]
 
 
 def test_contacts_and_the_account_go_when_their_owner_says_so(
@@ -94,16 +94,16 @@ def test_three_years_after_somebody_left_their_name_is_gone(
 
 
 def test_the_file_has_ones_own_words_that_are_kept_sealed(visits: Visits) -> None:
-    for who, words in (
+    for who, text in (
         ("resident05", "妈妈下不了楼"),
         ("resident06", "别人的事"),
         ("resident05", "想学书法"),
     ):
-        visits.sends(who, "/c/FT-LH/needs/new", category="care", text=words)
+        visits.sends(who, "/c/FT-LH/needs/new", category="care", text=text)
     visits.sends("resident05", "/account/household", household="9-902")
-    told = json.loads(visits.browser("resident05").get("/account/data.json").data)
-    assert [one["words"] for one in told["登记的需求"]] == ["妈妈下不了楼", "想学书法"]
-    assert [one["household"] for one in told["请社区核对的登记"]] == ["9-902"]
+    export = json.loads(visits.browser("resident05").get("/account/data.json").data)
+    assert [item["words"] for item in export["登记的需求"]] == ["妈妈下不了楼", "想学书法"]
+    assert [item["household"] for item in export["请社区核对的登记"]] == ["9-902"]
 
 
 def test_the_page_says_that_nothing_goes_while_the_account_is_open(visits: Visits) -> None:

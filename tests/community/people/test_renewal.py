@@ -105,8 +105,8 @@ def test_without_a_household_a_name_alone_changes_no_number_or_telephone(none, n
 
 
 def test_two_who_fit_are_never_guessed():
-    one, two = stands(YANG, number=None, part=""), stands(YANG, 2, number=None, part="")
-    found = compare([brings(YANG)], [one, two])
+    first, second = stands(YANG, number=None, part=""), stands(YANG, 2, number=None, part="")
+    found = compare([brings(YANG)], [first, second])
     assert (len(found.new), len(found.gone)) == (1, 2)
 
 
@@ -124,7 +124,7 @@ def test_just_that_is_done_and_who_left_keeps_their_history(inside, founded):
     found = comparing.renewal(place, lines).comparison
     assert (found.new, found.gone, found.changed, found.same) == ([], [], [], 300)
 
-    before = {one.person_id: one.id for one in queries.roll(place.id)}
+    before = {entry.person_id: entry.id for entry in queries.roll(place.id)}
     gone = queries.person_with("national_id", "DEMO00000299")
     arrived = queries.person_with("national_id", "DEMO90000001")
     comes = RollLine(900, queries.secret(arrived, "name"), "DEMO90000001", "13900000001", "77", None)
@@ -178,5 +178,7 @@ def test_whose_name_or_telephone_a_file_changes_is_written_to(inside, founded):
     changed = [replace(lines[0], name="改名"), replace(lines[1], phone="13900000000"), comes]
     renew(place, [*changed, replace(lines[2], household="9栋"), *lines[3:], YANG])
     db.session.rollback()
-    told = db.session.scalars(select(Letter.person_id).where(Letter.url == "/account/data")).all()
-    assert sorted(told) == sorted(queries.person_with("national_id", one.national_id) for one in changed)
+    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == "/account/data")).all()
+    assert sorted(notified) == sorted(
+        queries.person_with("national_id", line.national_id) for line in changed
+    )

@@ -43,13 +43,13 @@ def sign_in(client, login, password=PASSWORD):
     return client.post("/sign-in", data={"login": login, "password": password, "next": ""})
 
 
-def register(client, address="127.0.0.1", **said):
-    return client.post("/register", data={**SAID, **said}, environ_base={"REMOTE_ADDR": address})
+def register(client, address="127.0.0.1", **details):
+    return client.post("/register", data={**SAID, **details}, environ_base={"REMOTE_ADDR": address})
 
 
-def ask(client, household="3栋502", **said):
+def ask(client, household="3栋502", **details):
     """Through to the code by which it is followed."""
-    assert register(client, **said).headers["Location"] == "/register/address"
+    assert register(client, **details).headers["Location"] == "/register/address"
     assert client.get("/register/address").status_code == 200
     client.post("/register/address", data={"place": "FT-LH", "household": household})
     page = client.get("/register/asked").text
@@ -200,9 +200,9 @@ def test_what_changed_of_oneself(client, app, resident):
     name = next(t for t in re.findall(r"/requests/([\w-]+)", client.get("/c/FT-LH/requests").text))
     assert client.post(f"/c/FT-LH/requests/{name}/confirm").status_code == 303
     sign_in(client, "zaice", OWN)
-    told = client.get("/letters").text
-    assert "9-902 已有别人登记" in told
-    assert "更正了您在名册上的信息" in told
+    inbox = client.get("/letters").text
+    assert "9-902 已有别人登记" in inbox
+    assert "更正了您在名册上的信息" in inbox
     with app.app_context():
         assert queries.secret(resident, "name") == "贺在册"
         assert queries.secret(resident, "phone") == "13800000088"
@@ -236,8 +236,8 @@ def test_many_accounts_from_one_place_are_an_auditors_flag(client, app, founded,
     residents = []
     with app.app_context(), begin_write() as at:
         for n in range(10):
-            said = {"name": "何某", "national_id": f"NEW000010{n}", "phone": f"1380000010{n}"}
-            person = actions.add_person(CLOCK_ACTOR, **said, now=at)
+            details = {"name": "何某", "national_id": f"NEW000010{n}", "phone": f"1380000010{n}"}
+            person = actions.add_person(CLOCK_ACTOR, **details, now=at)
             actions.enrol(places.place("FT-LH").id, None, person.id, f"9-90{n}", at)
             residents.append(person.id)
     for n in range(10):
@@ -271,7 +271,11 @@ def test_a_request_shows_nothing_of_who_is_not_on_this_roll(visits):
     at = asks(visits, "FT-XM", "worker9", name="李四")
 
     def shown():
-        return [one for one in (counter.NAME, counter.PHONE, "3-101") if one in visits.sees("worker9", at)]
+        return [
+            detail
+            for detail in (counter.NAME, counter.PHONE, "3-101")
+            if detail in visits.sees("worker9", at)
+        ]
 
     assert "先移出，再在这里列入" in visits.sees("worker9", at)
     assert (shown(), offers_yes(visits, "worker9", at)) == ([], False)
@@ -320,8 +324,8 @@ def test_the_page_says_that_the_household_of_who_is_on_the_roll_stays(visits):
 
 
 def test_the_page_of_one_code_never_shows_that_of_who_asked_next(client, founded):
-    def asked(**said):
-        register(client, **said)
+    def asked(**details):
+        register(client, **details)
         return client.post("/register/address", data={"place": "FT-LH", "household": "3栋502"}).location
 
     first, second = asked(), asked(name="何老伴", national_id="NEW0000002")

@@ -64,7 +64,7 @@ def three(app, founded, clock):
         worker, place = founded.actor("worker1", clock.now()), founded.place()
         with begin_write() as now:
             who = (YANG, OTHER_YANG, SHAN)
-            return [resident_actions.add_resident(worker, place, one, now).code for one in who]
+            return [resident_actions.add_resident(worker, place, details, now).code for details in who]
 
 
 @pytest.mark.each_database
@@ -99,18 +99,18 @@ def test_who_was_on_the_roll_before_clues_were_kept_is_found_after_a_tick(app, f
 
 def test_the_worker_searches_opens_and_mends(client, app, founded, three):
     sign_in(client)
-    one = client.post(f"{ROLL}/find", data={"q": "7224"})
-    assert one.status_code == 303
-    assert one.headers["Location"] == f"{ROLL}/{three[0]}"
-    two = client.post(f"{ROLL}/find", data={"q": "杨军"}).get_data(as_text=True)
-    assert "1969年生" in two
-    assert "证件尾号 6367" in two
-    assert "13867962541" not in two
+    single_match = client.post(f"{ROLL}/find", data={"q": "7224"})
+    assert single_match.status_code == 303
+    assert single_match.headers["Location"] == f"{ROLL}/{three[0]}"
+    two_matches = client.post(f"{ROLL}/find", data={"q": "杨军"}).get_data(as_text=True)
+    assert "1969年生" in two_matches
+    assert "证件尾号 6367" in two_matches
+    assert "13867962541" not in two_matches
     assert "没有找到" in client.post(f"{ROLL}/find", data={"q": "没有此人"}).get_data(as_text=True)
     begun = client.post(f"{ROLL}/new", data={"begun": "999999199508139999"}).get_data(as_text=True)
     assert 'value="999999199508139999"' in begun
 
-    at = one.headers["Location"]
+    at = single_match.headers["Location"]
     empty = {"phone": "", "household": "", "grid": "", "name": "", "national_id": "", "why": ""}
     assert "没有填要更正的内容" in client.post(f"{at}/mend", data=empty).get_data(as_text=True)
     bad = client.post(f"{at}/mend", data=empty | {"phone": "不是电话"})
@@ -146,18 +146,18 @@ def test_a_corrected_number_needs_a_reason_and_keeps_the_person(app, founded, th
 
 def test_somebody_is_put_on_the_roll_once_and_stays_one_person(client, app, founded, three):
     sign_in(client)
-    said = {"name": "杨军", "household": "1", "phone": "", "grid": ""}
-    again = client.post(f"{ROLL}/new", data=said | {"national_id": YANG.national_id})
+    fields = {"name": "杨军", "household": "1", "phone": "", "grid": ""}
+    again = client.post(f"{ROLL}/new", data=fields | {"national_id": YANG.national_id})
     assert again.status_code == 409
     assert "已经在本社区的名册上" in again.get_data(as_text=True)
-    child = client.post(f"{ROLL}/new", data=said | {"national_id": "999999201906010125"})
+    child = client.post(f"{ROLL}/new", data=fields | {"national_id": "999999201906010125"})
     assert "未满 18 周岁" in child.get_data(as_text=True)
-    wrong = client.post(f"{ROLL}/new", data=said | {"national_id": "999999196903077225"})
+    wrong = client.post(f"{ROLL}/new", data=fields | {"national_id": "999999196903077225"})
     assert wrong.status_code == 422
     with app.app_context():
         people = db.session.scalar(select(func.count(Person.id)))
     assert client.post(f"{ROLL}/{three[0]}/remove", data={"reason": "迁出本社区"}).status_code == 303
-    back = client.post(f"{ROLL}/new", data=said | {"national_id": YANG.national_id})
+    back = client.post(f"{ROLL}/new", data=fields | {"national_id": YANG.national_id})
     assert back.status_code == 303
     assert "已列入名册" in client.get(back.headers["Location"]).get_data(as_text=True)
     with app.app_context():
@@ -171,7 +171,7 @@ def test_the_database_alone_tells_no_number(app, founded, three):
                 PersonSecret.kind == "national_id", PersonSecret.ciphertext.is_not(None)
             )
         ).all()
-        assert all(b"7224" not in one and b"1969" not in one for one in sealed)
+        assert all(b"7224" not in ciphertext and b"1969" not in ciphertext for ciphertext in sealed)
         marks = db.session.scalars(select(RollClue.mark)).all()
         assert len(set(marks)) >= 20
 

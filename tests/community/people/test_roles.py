@@ -220,7 +220,7 @@ def test_who_is_not_named_is_not_listed():
 
 
 def test_the_last_administrator_stays_until_another_follows(visits, founded, clock):
-    own = next(one for one in queries.terms_in(founded.district, clock.now()) if one.role == "admin")
+    own = next(term for term in queries.terms_in(founded.district, clock.now()) if term.role == "admin")
 
     def ends(on, status):
         return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
@@ -234,7 +234,7 @@ def test_the_last_administrator_stays_until_another_follows(visits, founded, clo
 
 def test_two_administrators_do_not_both_leave_on_different_days(visits, founded, clock):
     def ends(login, on, status):
-        own = next(one for one in queries.terms_in(founded.district, clock.now()) if one.login == login)
+        own = next(term for term in queries.terms_in(founded.district, clock.now()) if term.login == login)
         return visits.sends("admin", "/people/QH/end", status, **{"ending-holding": own.id, "ending-on": on})
 
     counter.give(visits, "resident05", "admin", "QH")

@@ -75,10 +75,10 @@ def test_a_column_is_told_by_hand_and_the_same_file_read_again(client, app, foun
     }
     half = client.post(f"{ROLL}/import", data=fields | {"column": ["household", ""]})
     assert half.status_code == 200
-    whole = client.post(f"{ROLL}/import", data=fields | {"column": ["household", "phone"]})
-    assert "13800000000" in whole.get_data(as_text=True)
-    assert "没有读这些列" not in whole.get_data(as_text=True)
-    done = confirm(client, whole, heading=fields["heading"], column=["household", "phone"])
+    complete = client.post(f"{ROLL}/import", data=fields | {"column": ["household", "phone"]})
+    assert "13800000000" in complete.get_data(as_text=True)
+    assert "没有读这些列" not in complete.get_data(as_text=True)
+    done = confirm(client, complete, heading=fields["heading"], column=["household", "phone"])
     assert done.status_code == 303
     assert size(app) == 303
 
@@ -102,7 +102,7 @@ def test_every_bad_line_is_named_and_nothing_is_done(client, app, founded):
     answer = send(client, HEAD + "\n".join(lines) + "\n")
     page = answer.get_data(as_text=True)
     assert answer.status_code == 422
-    for said in (
+    for message in (
         "第 3 行：“姓名”是空的",
         "第 4 行：“证件号码”的位数",
         "第 5 行：证件号码和第2行重复",
@@ -112,7 +112,7 @@ def test_every_bad_line_is_named_and_nothing_is_done(client, app, founded):
         "第 9、10 行：“证件号码”校验不对",
         "第 13 行：“姓名”写的是“=HYPERLINK(",
     ):
-        assert said in page, said
+        assert message in page, message
     assert "第 2 行" not in page
     assert size(app) == 300
 

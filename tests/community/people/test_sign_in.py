@@ -51,11 +51,11 @@ def test_next_never_leads_away(client, founded, target):
 
 
 def test_a_changed_password_ends_other_sign_ins(app, founded):
-    one, two = app.test_client(), app.test_client()
-    sign_in(one, "resident02")
-    sign_in(two, "resident02")
+    first, second = app.test_client(), app.test_client()
+    sign_in(first, "resident02")
+    sign_in(second, "resident02")
     new = "一句好记又足够长的新密码"
-    assert one.post("/account", data={"old": PASSWORD, "new": new}).status_code == 303
-    assert one.get("/desk").status_code == 200
-    assert two.get("/desk").status_code == 302
+    assert first.post("/account", data={"old": PASSWORD, "new": new}).status_code == 303
+    assert first.get("/desk").status_code == 200
+    assert second.get("/desk").status_code == 302
     assert sign_in(app.test_client(), "resident02", new).status_code == 303

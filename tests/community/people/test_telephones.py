@@ -23,9 +23,9 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 @pytest.fixture
 def person(visits):
     """On the roll with a telephone, and with the account xiulan."""
-    made = counter.add(visits)
-    counter.open_account(visits, made, "xiulan", PASSWORD)
-    return made
+    person_id = counter.add(visits)
+    counter.open_account(visits, person_id, "xiulan", PASSWORD)
+    return person_id
 
 
 def herself(visits, person, phone):

@@ -59,9 +59,9 @@ def test_a_phone_reads_the_secret_off_the_screen(client, founded):
     sign_in(client, "finance")
     page = client.get("/account/two-step").text
     secret = re.search(r'name="secret"[^>]*value="(\w+)"', page)[1]
-    said = photo.read_code(photo.drawn(page.partition('<p class="square">')[2].partition("</p>")[0]))
-    assert said.startswith("otpauth://totp/")
-    assert f"secret={secret}" in said
+    uri = photo.read_code(photo.drawn(page.partition('<p class="square">')[2].partition("</p>")[0]))
+    assert uri.startswith("otpauth://totp/")
+    assert f"secret={secret}" in uri
 
 
 def test_the_password_alone_is_not_enough_and_a_code_opens_once(app, client, founded, clock):
@@ -70,17 +70,17 @@ def test_the_password_alone_is_not_enough_and_a_code_opens_once(app, client, fou
     assert len(spare) == rules.SPARE
     clock.forward(timedelta(minutes=2))
     code = code_of(secret, clock)
-    one, two = app.test_client(), app.test_client()
-    for browser in (one, two):
+    first_browser, second_browser = app.test_client(), app.test_client()
+    for browser in (first_browser, second_browser):
         assert "/sign-in/code" in sign_in(browser, "finance").headers["Location"]
         assert browser.get("/desk").status_code == 302
-    assert second(one, code).headers["Location"] == "/desk"
-    assert one.get("/desk").status_code == 200
-    assert second(two, code).status_code == 422
-    assert second(two, spare[0].lower()).status_code == 303
-    three = app.test_client()
-    sign_in(three, "finance")
-    assert second(three, spare[0]).status_code == 422
+    assert second(first_browser, code).headers["Location"] == "/desk"
+    assert first_browser.get("/desk").status_code == 200
+    assert second(second_browser, code).status_code == 422
+    assert second(second_browser, spare[0].lower()).status_code == 303
+    third_browser = app.test_client()
+    sign_in(third_browser, "finance")
+    assert second(third_browser, spare[0]).status_code == 422
 
 
 def test_many_wrong_codes_wait_and_an_old_password_ends(app, client, founded, clock):

@@ -47,7 +47,9 @@ def test_converts_reference_points(system, given, expected):
 def test_the_preview_asks_only_if_the_file_does_not_say(client, inside, founded, crs):
     client.post("/sign-in", data={"login": "worker1", "password": PASSWORD})
     preview = client.post("/c/FT-LH/map/look", data={"file": (BytesIO(build_map(crs=crs)), "map.json")})
-    form = next(one for one in Page("/", 200, preview.text).forms if "written" in one.values)
+    form = next(
+        candidate for candidate in Page("/", 200, preview.text).forms if "written" in candidate.values
+    )
     answer = client.post("/c/FT-LH/map/upload", data=form.values)
     assert answer.status_code == (303 if crs else 422)
     if not crs:

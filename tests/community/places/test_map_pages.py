@@ -108,8 +108,8 @@ def test_by_the_command_line(inside: Flask, founded: Founded) -> None:
 def test_the_sample_is_a_map(client: Client, inside: Flask, founded: Founded) -> None:
     sign_in(client, "worker1")
     sample = client.get("/c/FT-LH/map/sample.geojson").data
-    made = map_rules.read(sample, map_rules.codes_in(sample))
-    assert [grid.code for grid in made.grids] == ["FT-LH-G1", "FT-LH-G2", "FT-LH-G3", "FT-LH-G4"]
+    parsed = map_rules.read(sample, map_rules.codes_in(sample))
+    assert [grid.code for grid in parsed.grids] == ["FT-LH-G1", "FT-LH-G2", "FT-LH-G3", "FT-LH-G4"]
 
 
 def test_it_is_seen_beside_the_old_one_first(client: Client, inside: Flask, founded: Founded) -> None:
@@ -134,10 +134,10 @@ def test_a_file_that_is_longer_once_written_anew_is_put_in_force(
     client: Client, inside: Flask, founded: Founded
 ) -> None:
     sign_in(client, "worker1")
-    whole = json.loads(MAP.read_bytes())
+    geojson = json.loads(MAP.read_bytes())
     paths = {"type": "MultiLineString", "coordinates": [[[114.503, 21.906], [114.504, 21.907]]] * 5000}
-    whole["features"].append({"type": "Feature", "properties": {"kind": "path"}, "geometry": paths})
-    sent = {"file": (BytesIO(json.dumps(whole, separators=(",", ":")).encode()), "map.geojson")}
+    geojson["features"].append({"type": "Feature", "properties": {"kind": "path"}, "geometry": paths})
+    sent = {"file": (BytesIO(json.dumps(geojson, separators=(",", ":")).encode()), "map.geojson")}
     seen = client.post("/c/FT-LH/map/look", data=sent).text
     written = html.unescape(re.findall(r'name="written" value="([^"]+)"', seen)[0])
     assert len(written) > map_rules.LARGEST

@@ -92,23 +92,23 @@ def test_a_wrong_file_is_refused_with_its_words(refusal: Refusal, data: bytes) -
 def test_what_is_kept_is_what_was_checked_and_nothing_else() -> None:
     extra = {**grid(SQUARE, HOLE), "id": 9, "bbox": [1, 2, 3, 4]}
     extra["properties"]["owner"] = "某人"
-    made = map_rules.read(
+    parsed = map_rules.read(
         b"\xef\xbb\xbf" + file(extra, feature("Point", [114.002, 22.002, 8], name=" 门 ")), CODES
     )
-    written = made.written()
+    written = parsed.written()
     assert "某人" not in written
     assert "bbox" not in written
-    assert [spot.name for spot in made.spots] == ["门"]
-    assert map_rules.read(written.encode(), CODES, kept=True) == made
-    assert made.extent == Extent(114_000_000, 22_000_000, 114_010_000, 22_010_000)
+    assert [spot.name for spot in parsed.spots] == ["门"]
+    assert map_rules.read(written.encode(), CODES, kept=True) == parsed
+    assert parsed.extent == Extent(114_000_000, 22_000_000, 114_010_000, 22_010_000)
 
 
 def test_which_grid_a_place_lies_in() -> None:
-    made = map_rules.read(file(grid(SQUARE, HOLE), grid(moved(SQUARE, 0.01), code="FT-LH-G2")), CODES)
-    assert made.grid_at(114_002_000, 22_002_000) == "FT-LH-G1"
-    assert made.grid_at(114_005_000, 22_005_000) == ""  # in the hole
-    assert made.grid_at(114_012_000, 22_002_000) == "FT-LH-G2"
-    assert made.grid_at(114_030_000, 22_002_000) == ""
+    parsed = map_rules.read(file(grid(SQUARE, HOLE), grid(moved(SQUARE, 0.01), code="FT-LH-G2")), CODES)
+    assert parsed.grid_at(114_002_000, 22_002_000) == "FT-LH-G1"
+    assert parsed.grid_at(114_005_000, 22_005_000) == ""  # in the hole
+    assert parsed.grid_at(114_012_000, 22_002_000) == "FT-LH-G2"
+    assert parsed.grid_at(114_030_000, 22_002_000) == ""
 
 
 @given(st.integers(114_000_000, 114_020_000), st.integers(22_000_000, 22_009_000))
@@ -132,8 +132,8 @@ def test_the_finest_map_is_drawn_small() -> None:
         [114 + 0.01 * math.cos(n / 3000), 22 + 0.01 * math.sin(n / 3000)] for n in range(int(6000 * math.pi))
     ]
     rough = [[round(x, 5), round(y, 5)] for x, y in around][::3]
-    made = map_rules.read(file(grid([*rough, rough[0]])), CODES)
-    drawing = map_drawing.draw(made)
+    parsed = map_rules.read(file(grid([*rough, rough[0]])), CODES)
+    drawing = map_drawing.draw(parsed)
     assert len(rough) > 6000
     assert drawing.areas[0].outline.count(" ") < 2 * map_drawing.POINTS
 
@@ -141,9 +141,9 @@ def test_the_finest_map_is_drawn_small() -> None:
 def test_a_name_stands_inside_even_where_the_grid_bends() -> None:
     bent = [[0, 0], [10, 0], [10, 10], [8, 10], [8, 2], [2, 2], [2, 10], [0, 10], [0, 0]]
     ring = [[114 + x / 1000, 22 + y / 1000] for x, y in bent]
-    made = map_rules.read(file(grid(ring)), CODES)
-    area, to = map_drawing.draw(made).areas[0], map_drawing.draw(made).to
-    assert made.grid_at(*to.position(area.x, area.y)) == "FT-LH-G1"
+    parsed = map_rules.read(file(grid(ring)), CODES)
+    area, to = map_drawing.draw(parsed).areas[0], map_drawing.draw(parsed).to
+    assert parsed.grid_at(*to.position(area.x, area.y)) == "FT-LH-G1"
 
 
 def test_dots_do_not_cover_each_other() -> None:
@@ -156,9 +156,9 @@ def test_dots_do_not_cover_each_other() -> None:
 
 
 def test_the_demos_map_is_one() -> None:
-    made = map_rules.read(MAP.read_bytes(), CODES)
-    assert {g.code for g in made.grids} == CODES
-    assert {made.grid_at(*spot.at) for spot in made.spots} <= CODES
+    parsed = map_rules.read(MAP.read_bytes(), CODES)
+    assert {g.code for g in parsed.grids} == CODES
+    assert {parsed.grid_at(*spot.at) for spot in parsed.spots} <= CODES
 
 
 CRS84 = {"type": "name", "properties": {"name": "urn:ogc:def:crs:OGC:1.3:CRS84"}}
@@ -198,14 +198,14 @@ def test_slivers_that_joining_plots_leaves_are_passed_over() -> None:
 
 
 def test_a_wide_space_in_a_name_is_a_space() -> None:
-    made = map_rules.read(file(grid(SQUARE), feature("Point", SQUARE[0], name="东\u3000门")), CODES)
-    assert [spot.name for spot in made.spots] == ["东 门"]
+    parsed = map_rules.read(file(grid(SQUARE), feature("Point", SQUARE[0], name="东\u3000门")), CODES)
+    assert [spot.name for spot in parsed.spots] == ["东 门"]
 
 
 def test_the_name_of_a_grid_around_another_stands_in_its_own() -> None:
-    made = map_rules.read(file(grid(SQUARE, HOLE), grid(HOLE, code="FT-LH-G2")), CODES)
-    drawing = map_drawing.draw(made)
-    assert [made.grid_at(*drawing.to.position(one.x, one.y)) for one in drawing.areas] == [
+    parsed = map_rules.read(file(grid(SQUARE, HOLE), grid(HOLE, code="FT-LH-G2")), CODES)
+    drawing = map_drawing.draw(parsed)
+    assert [parsed.grid_at(*drawing.to.position(area.x, area.y)) for area in drawing.areas] == [
         "FT-LH-G1",
         "FT-LH-G2",
     ]

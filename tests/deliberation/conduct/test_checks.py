@@ -19,12 +19,12 @@ def test_words_hidden_by_nobody_are_found(story: Story) -> None:
     proposal = story.deliberating()
     with begin_write() as now:
         comment = comment_actions.comment(story.as_("resident05"), proposal, "", "一句话", now)
-    words = db.session.get_one(Contribution, ("comment", comment.id))
+    contribution = db.session.get_one(Contribution, ("comment", comment.id))
     with begin_write() as now:
-        review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
     assert [finding for check in checks.CHECKS for finding in check()] == []
-    for guard in ("words_review_decided", "words_review_steps"):
-        db.session.execute(sa.text(f"DROP TRIGGER {guard}"))
+    for trigger in ("words_review_decided", "words_review_steps"):
+        db.session.execute(sa.text(f"DROP TRIGGER {trigger}"))
     db.session.execute(sa.text("UPDATE words_review SET state = 'hidden'"))
     assert len(list(checks.hidden_by_decision())) == 1
     db.session.execute(sa.text("DROP TRIGGER words_decision_apart"))

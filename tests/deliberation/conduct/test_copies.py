@@ -23,10 +23,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 WORDS = "三号楼的老刘是个骗子。"
 
 
-def commented(story: Story, words: str = WORDS) -> tuple[Proposal, str]:
+def commented(story: Story, text: str = WORDS) -> tuple[Proposal, str]:
     proposal = story.deliberating()
     with begin_write() as now:
-        comment_actions.comment(story.as_("resident02"), proposal, "against", words, now)
+        comment_actions.comment(story.as_("resident02"), proposal, "against", text, now)
     return proposal, token_of("comment")
 
 

@@ -37,9 +37,9 @@ def sign_in(client: Client, login: str) -> None:
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
-def said(story: Story, proposal: Proposal, words: str = BAD, who: str = "resident05") -> str:
+def said(story: Story, proposal: Proposal, text: str = BAD, who: str = "resident05") -> str:
     with begin_write() as now:
-        comment = comment_actions.comment(story.as_(who), proposal, "against", words, now)
+        comment = comment_actions.comment(story.as_(who), proposal, "against", text, now)
     return db.session.get_one(Contribution, ("comment", comment.id)).token
 
 
@@ -104,10 +104,10 @@ def test_from_a_report_to_shown_again(story: Story, client: Client) -> None:
 
 def test_a_code_that_reads_like_a_telephone_number_was_typed_by_nobody(story: Story, client: Client) -> None:
     token = said(story, story.deliberating(), "脸皮厚")
-    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with pytest.MonkeyPatch.context() as chance, begin_write() as now:
         chance.setattr(secrets, "token_hex", lambda size: "c15289870851f060")
-        review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
     sign_in(client, "moderator")
     decide, hide = "/words/reviews/c15289870851f060/decide", {"outcome": "hide", "ground": "insult"}
     assert client.post(decide, data=hide | {"reason": "请打15289870851。"}).status_code == 422
@@ -116,9 +116,9 @@ def test_a_code_that_reads_like_a_telephone_number_was_typed_by_nobody(story: St
 
 def test_who_is_spoken_of_or_decides_nothing_reads_no_report(story: Story, client: Client) -> None:
     token = said(story, story.deliberating(), "召集人收了好处")
-    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
-        review_actions.report(story.as_("resident08"), words, "insult", "我住在他楼上，听见的", now)
+        review_actions.report(story.as_("resident08"), contribution, "insult", "我住在他楼上，听见的", now)
     review = f"/words/reviews/{db.session.scalars(sa.select(WordsReview.token)).one()}"
     for login, reads in (("moderator", False), ("officer", False), ("affairs", True)):
         sign_in(client, login)
@@ -128,9 +128,9 @@ def test_who_is_spoken_of_or_decides_nothing_reads_no_report(story: Story, clien
 def test_hidden_words_are_nowhere_for_strangers(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     token = said(story, proposal)
-    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
-        report = review_actions.report(story.as_("resident08"), words, "personal", "有电话", now)
+        report = review_actions.report(story.as_("resident08"), contribution, "personal", "有电话", now)
     review = db.session.get_one(WordsReview, report.review_id)
     with begin_write() as now:
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的电话。", now)
@@ -167,7 +167,7 @@ def test_hidden_words_are_nowhere_for_strangers(story: Story, client: Client) ->
         sign_in(client, login)
         assert "他家电话" not in client.get(f"{here}/discussion").text
     assert (
-        conduct_hooks.get_contributions("comment", [words.said_id])[words.said_id].text == BAD
+        conduct_hooks.get_contributions("comment", [contribution.said_id])[contribution.said_id].text == BAD
     )  # hiding deletes nothing
 
 
@@ -176,14 +176,14 @@ def test_the_public_count(story: Story, client: Client) -> None:
     proposal = story.deliberating()
     for n, who in enumerate(("resident05", "resident06", "resident07")):
         token = said(story, proposal, f"坏话{n}", who)
-        words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+        contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
         with begin_write() as now:
-            report = review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+            report = review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
         review = db.session.get_one(WordsReview, report.review_id)
         if n < 2:
             with begin_write() as now:
                 review_actions.decide(story.as_("moderator"), review, n == 0, "insult", "说明", now)
-    told = client.get("/c/FT-LH/words.json").json
+    statistics = client.get("/c/FT-LH/words.json").json
     month = story.now.astimezone().strftime("%Y-%m")
     counts = {
         "said": 3,
@@ -193,9 +193,9 @@ def test_the_public_count(story: Story, client: Client) -> None:
         "restored": 0,
         "hidden_by_ground": {"personal": 0, "insult": 1, "advertising": 0, "unlawful": 0},
     }
-    assert told["total"] == counts
-    assert told["months"] == [{"month": month, **counts}]
-    assert told["waiting"] == [{"office": "moderator", "waiting": 1, "overdue": 0}]
+    assert statistics["total"] == counts
+    assert statistics["months"] == [{"month": month, **counts}]
+    assert statistics["waiting"] == [{"office": "moderator", "waiting": 1, "overdue": 0}]
     story.clock.forward(timedelta(days=10))
     assert "逾期 1 件" in client.get("/c/FT-LH/words").text
     with counted() as asked:
@@ -211,8 +211,8 @@ def test_words_are_kept_or_stay_hidden_on_appeal(story: Story) -> None:
     reporter, chair, author, affairs = (
         Person(story.app, login) for login in ("resident08", "moderator", "resident05", "affairs")
     )
-    for words, outcome in (("我不赞成", "keep"), (BAD, "hide")):
-        report = f"/words/{said(story, proposal, words)}/report"
+    for text, outcome in (("我不赞成", "keep"), (BAD, "hide")):
+        report = f"/words/{said(story, proposal, text)}/report"
         reporter.client.post(report, data={"ground": "personal", "text": "有电话"})
         review = chair.open("/desk").link("/words/reviews/")
         chair.press(review, "作出决定", outcome=outcome, ground="personal", reason="看过了。")
@@ -229,9 +229,9 @@ def test_words_are_kept_or_stay_hidden_on_appeal(story: Story) -> None:
 
 def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Story, client: Client) -> None:
     token = said(story, story.deliberating(), "召集人收了好处")
-    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
-        review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
         review = db.session.scalars(sa.select(WordsReview)).one()
         review_actions.decide(story.as_("affairs"), review, True, "insult", "没有根据。", now)
         review_actions.appeal(story.as_("resident05"), review, "我在他家门口看见的", now)
@@ -243,9 +243,9 @@ def test_an_appeal_and_the_way_to_the_words_are_for_those_who_decide(story: Stor
 
 def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client: Client) -> None:
     token = said(story, story.deliberating())
-    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
-        review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
         review = db.session.scalars(sa.select(WordsReview)).one()
         review_actions.decide(story.as_("moderator"), review, False, "", "没有骂人。", now)
     sign_in(client, "resident09")
@@ -256,9 +256,9 @@ def test_words_that_were_kept_are_not_offered_for_reporting(story: Story, client
 
 def test_an_auditor_without_an_audit_is_not_offered_hidden_words(story: Story, client: Client) -> None:
     token = said(story, story.deliberating())
-    words = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
+    contribution = db.session.scalars(sa.select(Contribution).where(Contribution.token == token)).one()
     with begin_write() as now:
-        review_actions.report(story.as_("resident08"), words, "personal", "有电话", now)
+        review_actions.report(story.as_("resident08"), contribution, "personal", "有电话", now)
         review = db.session.scalars(sa.select(WordsReview)).one()
         review_actions.decide(story.as_("moderator"), review, True, "personal", "有电话。", now)
     sign_in(client, "auditor")

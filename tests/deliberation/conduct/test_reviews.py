@@ -36,21 +36,23 @@ pytestmark = pytest.mark.founded
 BAD = "他家电话82000000，大家去骂他。"
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
-def said(story: Story, proposal: Proposal, words: str = BAD, who: str = "resident05") -> Contribution:
+def said(story: Story, proposal: Proposal, text: str = BAD, who: str = "resident05") -> Contribution:
     with begin_write() as now:
-        comment = comment_actions.comment(story.as_(who), proposal, "against", words, now)
+        comment = comment_actions.comment(story.as_(who), proposal, "against", text, now)
     return db.session.get_one(Contribution, ("comment", comment.id))
 
 
-def reported(story: Story, words: Contribution, who: str = "resident08") -> WordsReview:
+def reported(story: Story, contribution: Contribution, who: str = "resident08") -> WordsReview:
     with begin_write() as now:
-        return reviews.by_id(actions.report(story.as_(who), words, "personal", "有电话", now).review_id)
+        return reviews.by_id(
+            actions.report(story.as_(who), contribution, "personal", "有电话", now).review_id
+        )
 
 
 def hidden(story: Story, review: WordsReview, who: str = "moderator") -> WordsReview:
@@ -94,42 +96,43 @@ def test_the_first_office_that_has_nothing_to_do_with_it() -> None:
 
 
 def test_who_may_report(story: Story) -> None:
-    words = said(story, story.deliberating())
+    contribution = said(story, story.deliberating())
     author, other = story.as_("resident05"), story.as_("resident08")
-    refused("own_words", lambda now: actions.report(author, words, "insult", "骂人", now))
-    refused("no_ground", lambda now: actions.report(other, words, "wrong", "不对", now))
-    refused("no_reason", lambda now: actions.report(other, words, "insult", " ", now))
-    refused("reason_too_long", lambda now: actions.report(other, words, "insult", "长" * 501, now))
-    review = reported(story, words)
-    refused("already_reported", lambda now: actions.report(other, words, "insult", "再报", now))
-    assert reported(story, words, "resident09").id == review.id  # joins
+    refused("own_words", lambda now: actions.report(author, contribution, "insult", "骂人", now))
+    refused("no_ground", lambda now: actions.report(other, contribution, "wrong", "不对", now))
+    refused("no_reason", lambda now: actions.report(other, contribution, "insult", " ", now))
+    refused("reason_too_long", lambda now: actions.report(other, contribution, "insult", "长" * 501, now))
+    review = reported(story, contribution)
+    refused("already_reported", lambda now: actions.report(other, contribution, "insult", "再报", now))
+    assert reported(story, contribution, "resident09").id == review.id  # joins
     with begin_write() as now:
         actions.decide(story.as_("moderator"), review, False, "", "没有个人信息。", now)
     refused(
-        "already_decided", lambda now: actions.report(story.as_("resident10"), words, "insult", "骂", now)
+        "already_decided",
+        lambda now: actions.report(story.as_("resident10"), contribution, "insult", "骂", now),
     )
     assert told(other.id, notifications.KEPT) == 1
     assert told(author.id, notifications.HIDDEN) == 0
     assert disclosed("conduct.hidden") == []
     story.clock.forward(timedelta(minutes=11))
-    comment = db.session.get_one(Comment, words.said_id)
+    comment = db.session.get_one(Comment, contribution.said_id)
     proposal = db.session.get_one(Proposal, comment.proposal_id)
     with begin_write() as now:
         comment_actions.revise(author, proposal, comment, "改过的话", now, correcting=True)
-    assert reported(story, words).id != review.id  # what was changed may be reported anew
+    assert reported(story, contribution).id != review.id  # what was changed may be reported anew
 
 
 def test_nobody_floods_the_offices_with_reports(story: Story) -> None:
     proposal = story.deliberating()
     who = ["resident06"] * 6 + ["resident07"] * 5
-    words = [said(story, proposal, f"第{n}句", login) for n, login in enumerate(who)]
-    for one in words[:10]:
-        reported(story, one)
+    contributions = [said(story, proposal, f"第{n}句", login) for n, login in enumerate(who)]
+    for contribution in contributions[:10]:
+        reported(story, contribution)
     other = story.as_("resident08")
-    refused("too_many_reports", lambda now: actions.report(other, words[10], "insult", "骂人", now))
-    assert reported(story, words[10], "resident09").state == "open"
+    refused("too_many_reports", lambda now: actions.report(other, contributions[10], "insult", "骂人", now))
+    assert reported(story, contributions[10], "resident09").state == "open"
     story.clock.forward(timedelta(hours=1))
-    reported(story, words[10])
+    reported(story, contributions[10])
 
 
 def test_nobody_decides_on_their_own_words_or_on_words_about_them(story: Story) -> None:
@@ -139,11 +142,11 @@ def test_nobody_decides_on_their_own_words_or_on_words_about_them(story: Story) 
     assert reported(story, said(story, proposal, f"{moderator.name}收了好处")).office == "affairs"
     assert reported(story, said(story, proposal, "召集人收了好处", "resident06")).office == "affairs"
     # who reported it steps aside: another convener decides; when both have, the committee
-    words = said(story, proposal, "坏话", "resident07")
-    review = reported(story, words, "moderator")
+    contribution = said(story, proposal, "坏话", "resident07")
+    review = reported(story, contribution, "moderator")
     assert review.office == "moderator"
     refused("not_yours_to_decide", lambda now: actions.decide(moderator, review, False, "", "我看可以", now))
-    assert reported(story, words, "moderator2").office == "affairs"
+    assert reported(story, contribution, "moderator2").office == "affairs"
 
 
 def test_the_offices_step_aside_in_turn(story: Story) -> None:
@@ -173,8 +176,8 @@ def test_the_offices_step_aside_in_turn(story: Story) -> None:
 
 
 def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
-    words = said(story, story.deliberating())
-    review = reported(story, words)
+    contribution = said(story, story.deliberating())
+    review = reported(story, contribution)
     author, moderator = story.as_("resident05"), story.as_("moderator")
     refused("not_allowed", lambda now: actions.decide(author, review, True, "personal", "x", now))
     refused("no_ground", lambda now: actions.decide(moderator, review, True, "", "说明", now))
@@ -183,7 +186,7 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     refused("wrong_state", lambda now: actions.appeal(author, review, "还没隐藏", now))
     hidden(story, review)
     refused("wrong_state", lambda now: actions.decide(moderator, review, True, "personal", "再来", now))
-    why = queries.hidden("comment", [words.said_id])[words.said_id]
+    why = queries.hidden("comment", [contribution.said_id])[contribution.said_id]
     assert (why.ground, why.reason, why.office, why.state) == (
         *("personal", "写了别人的电话。", "moderator", "hidden"),
     )
@@ -193,7 +196,10 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     assert author.name not in entry
     assert told(author.id, notifications.HIDDEN) == 1
     assert told(story.as_("resident08").id, notifications.HID) == 1
-    refused("already_hidden", lambda now: actions.report(story.as_("resident10"), words, "insult", "骂", now))
+    refused(
+        "already_hidden",
+        lambda now: actions.report(story.as_("resident10"), contribution, "insult", "骂", now),
+    )
     with begin_write() as now:
         actions.appeal(author, review, "电话是我自己的。", now)
     assert review.office == "affairs"
@@ -201,7 +207,7 @@ def test_hiding_an_appeal_and_showing_again(story: Story) -> None:
     refused("not_allowed", lambda now: actions.decide_appeal(moderator, review, False, "维持", now))
     with begin_write() as now:
         actions.decide_appeal(story.as_("affairs"), review, True, "是本人的电话。", now)
-    assert queries.hidden("comment", [words.said_id]) == {}
+    assert queries.hidden("comment", [contribution.said_id]) == {}
     assert told(author.id, notifications.RESTORED) == 1
     assert "82000000" not in disclosed("conduct.appeal_decided")[0]
 
@@ -229,7 +235,7 @@ def test_an_appeal_has_its_receipt(story: Story) -> None:
     with begin_write() as now:
         actions.appeal(author, review, "说的是事实。", now)
     theirs = sa.select(Letter.msgid).filter_by(person_id=author.id)
-    assert sum("您的申诉已登记" in one for one in db.session.scalars(theirs)) == 1
+    assert sum("您的申诉已登记" in msgid for msgid in db.session.scalars(theirs)) == 1
 
 
 def test_without_an_appeal_it_stays_and_too_late_is_too_late(story: Story) -> None:
@@ -340,8 +346,8 @@ def test_who_may_read_what_is_hidden(story: Story) -> None:
 @pytest.mark.each_database
 @pytest.mark.database_specific
 def test_the_database_itself_guards_reviews(story: Story) -> None:
-    words = said(story, story.deliberating())
-    review = reported(story, words)
+    contribution = said(story, story.deliberating())
+    review = reported(story, contribution)
     reporter, moderator, author = (story.as_(w).id for w in ("resident08", "moderator", "resident05"))
     at = db.session.execute(sa.text("SELECT at FROM report")).scalar_one()
     decision = "INSERT INTO words_decision (review_id, on_appeal, office, by_id, outcome, ground, reason, at) VALUES "
@@ -353,8 +359,8 @@ def test_the_database_itself_guards_reviews(story: Story) -> None:
     )
     report = "INSERT INTO report (review_id, reporter_id, ground, text, at) VALUES "
 
-    def breaks(guard: str, statement: str) -> None:
-        with pytest.raises(DatabaseError, match=guard):
+    def breaks(trigger: str, statement: str) -> None:
+        with pytest.raises(DatabaseError, match=trigger):
             db.session.execute(sa.text(statement), {"at": at} if ":at" in statement else {})
         db.session.rollback()
 
@@ -394,7 +400,7 @@ def test_the_database_itself_guards_reviews(story: Story) -> None:
     breaks(
         "comment_text_hidden",
         "INSERT INTO comment_text (comment_id, number, author_id, text, correction, at) "
-        f"VALUES ({words.said_id}, 2, {author}, 'x', TRUE, :at)",
+        f"VALUES ({contribution.said_id}, 2, {author}, 'x', TRUE, :at)",
     )
     db.session.execute(sa.text(f"UPDATE words_review SET state_since = state_since WHERE id = {review.id}"))
 
@@ -405,23 +411,23 @@ def test_months_are_those_of_the_place() -> None:
 
 
 def test_a_report_is_not_on_the_desk_of_who_reported_it(story: Story) -> None:
-    words = said(story, story.deliberating())
+    contribution = said(story, story.deliberating())
     second = story.as_("resident09").id
     with begin_write() as now:
         place = story.founded.community
         db.session.add(RoleHolding(person_id=second, role="moderator", place_id=place, from_on=now.date()))
-    assert reported(story, words, "moderator").office == "moderator"
+    assert reported(story, contribution, "moderator").office == "moderator"
     now = story.clock.now()
-    desks = [desk.desk(story.founded.actor(login, now), now) for login in ("moderator", "resident09")]
-    assert [len(one) for one in desks] == [0, 1]
+    task_lists = [desk.desk(story.founded.actor(login, now), now) for login in ("moderator", "resident09")]
+    assert [len(items) for items in task_lists] == [0, 1]
 
 
 def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Story) -> None:
     proposal = story.deliberating()
-    words = said(story, proposal)
-    review = reported(story, words)
+    contribution = said(story, proposal)
+    review = reported(story, contribution)
     with begin_write() as now:
-        comment = db.session.get_one(Comment, words.said_id)
+        comment = db.session.get_one(Comment, contribution.said_id)
         comment_actions.revise(
             story.as_("resident05"), proposal, comment, f"{BAD}召集人也不管。", now, correcting=False
         )
@@ -431,10 +437,10 @@ def test_words_changed_to_speak_of_who_decides_go_to_the_next_office(story: Stor
 
 
 def test_an_office_that_takes_over_has_its_days_anew(story: Story) -> None:
-    words = said(story, story.deliberating())
-    review = reported(story, words, "moderator")
+    contribution = said(story, story.deliberating())
+    review = reported(story, contribution, "moderator")
     story.clock.move_to(review.due_at - timedelta(hours=1))
-    assert reported(story, words, "moderator2").office == "affairs"
+    assert reported(story, contribution, "moderator2").office == "affairs"
     story.clock.forward(timedelta(hours=2))
     tick(story.app)
     db.session.rollback()

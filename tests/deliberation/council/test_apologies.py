@@ -44,15 +44,15 @@ def test_the_chair_sees_before_the_day_whether_there_will_be_a_quorum(
     assert first.post(f"{at}/apologies").status_code == 303
     assert "您已经请假" in first.get(f"{at}/seat").text
     tokens = {m.person_id: m.token for m in council.hall.members}
-    told = [tokens[council.member(n).id] for n in range(2, 9)]
-    assert chair.post(f"{at}/apologies", data={"member": told}).status_code == 303
+    excused = [tokens[council.member(n).id] for n in range(2, 9)]
+    assert chair.post(f"{at}/apologies", data={"member": excused}).status_code == 303
     page = chair.get(f"{at}/chair").text
     assert "请假8人" in page
     assert "不够法定人数14人" in page
     assert "预计人数不够" in chair.get("/desk").text
     first.post(f"{at}/apologies", data={"after_all": "1"})
     assert "请假7人" in chair.get(f"{at}/chair").text
-    other = first.post(f"{at}/apologies", data={"member": told[0], "after_all": "1"})
+    other = first.post(f"{at}/apologies", data={"member": excused[0], "after_all": "1"})
     assert other.status_code == 403  # nobody speaks for another
 
 
@@ -63,7 +63,7 @@ def test_who_sent_apologies_is_not_among_all_others(council: Council, waiting: W
     council.begin()
     at, chair = f"/sessions/{council.code}", browser(council, "moderator")
     listed = [f"{m.token} {m.name}" for m in council.hall.members if m.person_id != council.member(3).id]
-    assert all(f'name="listed" value="{one}"' in chair.get(f"{at}/chair").text for one in listed)
+    assert all(f'name="listed" value="{entry}"' in chair.get(f"{at}/chair").text for entry in listed)
     council.come(5, channel="online")  # meanwhile, by herself
     data = {"channel": "others", "listed": listed, "member": council.hall.members[20].token}
     assert chair.post(f"{at}/attendance", data=data).status_code == 303
@@ -95,8 +95,8 @@ def test_a_session_is_moved_with_its_papers(council: Council, waiting: Waiting) 
     assert (session.starts_at, session.venue) == (later.replace(second=0, microsecond=0), "一楼大厅")
     assert [(i.number, i.text_zh, i.paper_hash) for i in council.hall.items] == papers
     assert council.hall.excused == set()  # they were for another day
-    told = select(Letter.person_id).where(Letter.msgid == notifications.MOVED)
-    assert len(set(db.session.scalars(told))) == 21
+    notified = select(Letter.person_id).where(Letter.msgid == notifications.MOVED)
+    assert len(set(db.session.scalars(notified))) == 21
     assert [e.kind for e in log.entries_of(session.ref)].count("session.called") == 2
     sign_due(council.app)
     assert f"DTSTART:{later.astimezone(UTC):%Y%m%dT%H%M}" in chair.get(f"{at}.ics").text

@@ -66,8 +66,8 @@ def test_whose_term_ends_while_the_quorum_is_waited_for_is_minuted_as_leaving(co
     council.clock.forward(timedelta(hours=2))
     council.tick()
     minutes = Objecting(council).sees("", f"/sessions/{council.code}/minutes")
-    for words in ("现场到会14人", f"09:06，{leaves.name}离会", "应到20人，法定人数14人，在场12人"):
-        assert words in minutes
+    for expected in ("现场到会14人", f"09:06，{leaves.name}离会", "应到20人，法定人数14人，在场12人"):
+        assert expected in minutes
     council.draw()
     council.sign()
     assert council.session.state == "stood"

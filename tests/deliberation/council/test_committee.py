@@ -43,10 +43,10 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
-        return act_of(*args, now, **more)
+        return action(*args, now, **more)
 
 
 def draft(council: Council, members: Any = range(1, 8), may: Any = ("project.vary",)) -> Any:
@@ -104,17 +104,17 @@ def test_only_a_carried_motion_sets_it(council: Council, waiting: Waiting) -> No
 def doctor_finds_what_was_not_told() -> None:
     """With the guards gone, a report taken away and a committee without its motion are found."""
     with begin_write():
-        for guard in ("committee_report_no_delete", "agenda_item_frozen"):
-            db.session.execute(text(f"DROP TRIGGER {guard}"))
+        for trigger in ("committee_report_no_delete", "agenda_item_frozen"):
+            db.session.execute(text(f"DROP TRIGGER {trigger}"))
         db.session.execute(text("DELETE FROM committee_report"))
         db.session.execute(text("UPDATE agenda_item SET purpose = 'free' WHERE purpose = 'committee.report'"))
         db.session.execute(text("UPDATE agenda_item SET subject_id = NULL WHERE purpose = 'committee.set'"))
-    said = [
+    messages = [
         finding.what for check in (seat_checks.reported, seat_checks.set_by_motion) for finding in check()
     ]
-    assert len(said) == 2, said
-    assert "was not told" in said[0]
-    assert "without a motion" in said[1]
+    assert len(messages) == 2, messages
+    assert "was not told" in messages[0]
+    assert "without a motion" in messages[1]
 
 
 def test_it_decides_within_its_limits_and_reports(
@@ -255,9 +255,9 @@ def test_each_part_of_a_divided_motion_is_reported(council: Council, waiting: Wa
         council.declare(3)
     council.close()
     council.convene("别的")
-    told = council.item().text_zh
-    assert "第1部分“每周清理，”通过（赞成7" in told
-    assert ("第2部分“加装门禁。”未通过" in told) == (rest == "lost")
+    report_text = council.item().text_zh
+    assert "第1部分“每周清理，”通过（赞成7" in report_text
+    assert ("第2部分“加装门禁。”未通过" in report_text) == (rest == "lost")
 
 
 def test_its_session_is_not_moved_past_its_time(council: Council, waiting: Waiting) -> None:
@@ -273,8 +273,8 @@ def test_its_session_is_on_the_desks_of_its_own_members_only(council: Council, w
     set_up(council, waiting, may=("free",))
     council.convene("楼道", committee=True)
     council.begin()
-    desks = [[item.what for item in desk.desk(council.member(n), council.now)] for n in (7, 8)]
-    assert [desk.ATTEND in one for one in desks] == [True, False]
+    task_lists = [[item.what for item in desk.desk(council.member(n), council.now)] for n in (7, 8)]
+    assert [desk.ATTEND in items for items in task_lists] == [True, False]
 
 
 def test_a_committee_that_was_replaced_holds_no_session(council: Council, waiting: Waiting) -> None:
@@ -282,11 +282,11 @@ def test_a_committee_that_was_replaced_holds_no_session(council: Council, waitin
     later = council.convene("楼道", days=9, committee=True).code
     beside = council.convene("门禁", committee=True).code
     draft(council, range(8, 15), may=("free",))
-    whole = council.convene().code
+    council_session = council.convene().code
     council.code = beside
     council.begin()
     council.come(*range(1, 8))
-    council.code = whole
+    council.code = council_session
     carry(council)
     council.code = later
     assert council.session.state == "cancelled"
@@ -383,5 +383,5 @@ def test_its_page_awaits_a_report_only_of_what_was_decided(
             council.declare()
         council.close()
     page = council.app.test_client().get("/c/FT-LH/council/committee").text
-    said = [words for words in ("还没有向议事会报告", "没有作出决定", "尚未召开") if words in page]
-    assert said == ["还没有向议事会报告" if how == "decided" else "没有作出决定"]
+    labels = [label for label in ("还没有向议事会报告", "没有作出决定", "尚未召开") if label in page]
+    assert labels == ["还没有向议事会报告" if how == "decided" else "没有作出决定"]

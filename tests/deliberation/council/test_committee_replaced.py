@@ -15,18 +15,18 @@ def seconded_before_replacing(council: Council, waiting: Waiting) -> tuple[str, 
     set_up(council, waiting, may=("free",))
     sitting = council.convene("门禁", committee=True).code
     draft(council, range(8, 15), may=("free",))
-    whole = council.convene().code
+    council_session = council.convene().code
     council.code = sitting
     council.open(7)
     council.open_item()
     council.move("main", "加装门禁。")
     council.second(1)
-    return sitting, whole
+    return sitting, council_session
 
 
 def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(council: Council, waiting: Waiting) -> None:
-    sitting, whole = seconded_before_replacing(council, waiting)
-    council.code = whole
+    sitting, council_session = seconded_before_replacing(council, waiting)
+    council.code = council_session
     carry(council)
     council.code = sitting
     with refused("committee_replaced"):
@@ -36,10 +36,10 @@ def test_a_committee_that_is_replaced_while_it_sits_calls_no_vote(council: Counc
 
 @pytest.mark.parametrize("form", ["open", "secret"])
 def test_its_running_vote_decides_nothing(council: Council, waiting: Waiting, form: str) -> None:
-    sitting, whole = seconded_before_replacing(council, waiting)
+    sitting, council_session = seconded_before_replacing(council, waiting)
     council.call(form=form)
     council.vote(yes=range(1, 8))
-    council.code = whole
+    council.code = council_session
     carry(council)
     council.code = sitting
     assert council.declare() == "put_off"

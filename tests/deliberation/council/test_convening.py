@@ -44,10 +44,10 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
-        return act_of(*args, now, **more)
+        return action(*args, now, **more)
 
 
 WAITING = [("proposal.advance", "A"), ("project.vary", "B"), ("cycle.open", "C"), ("proposal.advance", "D")]
@@ -128,25 +128,25 @@ def test_residents_require_a_session(council: Council, waiting: Waiting) -> None
         done(requirement_actions.start, council.as_("resident01"), place, "电梯停运", who="shops")
     with refused("members_sign"):
         done(requirement_actions.start, council.as_("resident01"), place, "电梯停运")
-    one = done(requirement_actions.start, council.as_("resident01"), place, "电梯停运", who="residents")
+    petition = done(requirement_actions.start, council.as_("resident01"), place, "电梯停运", who="residents")
     done(requirement_actions.start, council.member(1), place, "门禁")
     with refused("one_at_a_time"):
         done(requirement_actions.start, council.as_("resident02"), place, "停车", who="residents")
     with refused("already_signed"):
-        done(requirement_actions.sign, council.as_("resident01"), one)
+        done(requirement_actions.sign, council.as_("resident01"), petition)
     entry = db.session.query(RollEntry).filter_by(person_id=council.as_("resident02").id).one().code
     with refused("counter_only"):
-        done(requirement_actions.sign, council.as_("resident03"), one, entry_code=entry)
+        done(requirement_actions.sign, council.as_("resident03"), petition, entry_code=entry)
     with refused("not_on_roll"):
-        done(requirement_actions.sign, council.as_("worker1"), one)
-    done(requirement_actions.sign, council.as_("worker1"), one, entry_code=entry)
+        done(requirement_actions.sign, council.as_("worker1"), petition)
+    done(requirement_actions.sign, council.as_("worker1"), petition, entry_code=entry)
     with refused("already_signed"):
-        done(requirement_actions.sign, council.as_("resident02"), one)
+        done(requirement_actions.sign, council.as_("resident02"), petition)
     with pytest.raises(Exception, match="requirement_reached"), begin_write():
         db.session.execute(text("UPDATE requirement SET state = 'reached' WHERE by = 'residents'"))
-    one = queries.requirements(place.id)[1][0]
-    done(requirement_actions.sign, council.as_("resident03"), one)
-    assert (one.state, one.days) == ("reached", 2)
+    petition = queries.requirements(place.id)[1][0]
+    done(requirement_actions.sign, council.as_("resident03"), petition)
+    assert (petition.state, petition.days) == ("reached", 2)
     kinds = [e.kind for e in notices.entries_below(place.path, 0, 5)]
     assert "session.required" in kinds
     council.pass_days(4)
@@ -191,7 +191,7 @@ def test_a_refused_form_shows_nothing_of_what_waits_to_another_community(
 def test_pages(council: Council, waiting: Waiting) -> None:
     browsers: dict[str, Any] = {}
 
-    def of(login: str) -> Any:
+    def browser_for(login: str) -> Any:
         if login not in browsers:
             browsers[login] = council.app.test_client()
             if login:
@@ -199,7 +199,7 @@ def test_pages(council: Council, waiting: Waiting) -> None:
         return browsers[login]
 
     def get(login: str, path: str, status: int = 200, most: int = 0) -> str:
-        browser = of(login)  # signing in is no part of the page
+        browser = browser_for(login)  # signing in is no part of the page
         with counted() as seen:
             answer = browser.get(path)
         assert answer.status_code == status, (path, answer.status_code)
@@ -207,7 +207,7 @@ def test_pages(council: Council, waiting: Waiting) -> None:
         return str(answer.get_data(as_text=True)) if answer.mimetype.startswith("text/") else ""
 
     def post(login: str, path: str, status: int = 303, /, **data: Any) -> str:
-        answer = of(login).post(path, data=data)
+        answer = browser_for(login).post(path, data=data)
         assert answer.status_code == status, (path, answer.status_code, answer.get_data(as_text=True)[-3000:])
         return str(answer.get_data(as_text=True))
 

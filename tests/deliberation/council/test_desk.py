@@ -47,7 +47,9 @@ def test_a_session_is_not_overdue_on_its_own_day(council, waiting, clock, client
     assert "就在今天" in page
     assert "逾期" not in page
     clock.forward(timedelta(days=1))
-    tasks = [(one["url"], one["late"]) for one in desk_lines(council.as_(login), clock.now(), council.code)]
+    tasks = [
+        (task["url"], task["late"]) for task in desk_lines(council.as_(login), clock.now(), council.code)
+    ]
     assert tasks == ([(f"/sessions/{council.code}/paper", False)] if login == "moderator" else [])
 
 

@@ -62,10 +62,10 @@ def test_page_letter_and_result_say_who_resolved(council: Council, grant: bool) 
         page = visits.sees("resident01", path)
         assert "街道代为决定" in page, path
         untrue = ("议事会表决入选", "议事会表决未入选", "议事会表决通过", "议事会表决没有", "议事会表决，您")
-        assert [words for words in untrue if words in page] == []
+        assert [phrase for phrase in untrue if phrase in page] == []
     story.pass_days(1)
-    told = visits.sees("resident20", "/letters")
-    assert ("由街道代为决定" in told, "议事会表决结果" in told) == (True, False)
+    inbox = visits.sees("resident20", "/letters")
+    assert ("由街道代为决定" in inbox, "议事会表决结果" in inbox) == (True, False)
 
 
 @pytest.fixture
@@ -88,7 +88,7 @@ def test_nothing_says_that_the_council_ratified_or_refused(
     for path in (URGENT, "/letters", "/", "/c/FT-LH/2026/proposals?part=urgent"):
         page = urgent.sees("worker1", path)
         untrue = ("议事会已追认", "议事会已经追认", "议事会追认", "议事会没有追认", "议事会不同意")
-        assert [words for words in untrue if words in page] == [], path
+        assert [phrase for phrase in untrue if phrase in page] == [], path
 
 
 def asked(council: Council) -> list[str]:
@@ -176,7 +176,7 @@ def test_an_appeal_or_a_review_is_not_told_as_the_councils_decision(
     )
     for path in (own, "/letters", "/log/QH/entries"):
         page = visits.sees("resident01", path)
-        assert [words for words in untrue if words in page] == [], path
+        assert [phrase for phrase in untrue if phrase in page] == [], path
 
 
 @pytest.mark.each_database
@@ -205,13 +205,13 @@ def test_a_desk_asks_no_more_for_a_second_review_of_ones_own_decision(council: C
 
     without = statements("officer2")
     assert too_few(council) == "to_office"
-    one = statements("officer")
+    with_one_review = statements("officer")
     council.open_item(2)
     for n in range(1, 18):
         council.recuse(n, 2)
     assert council.call(2) == "to_office"
     assert asked(council) == ["officer2"]
-    assert (statements("officer"), statements("officer2")) == (one, without)
+    assert (statements("officer"), statements("officer2")) == (with_one_review, without)
 
 
 @pytest.mark.each_database
@@ -251,8 +251,8 @@ def test_a_variation_is_not_told_as_the_councils(
     if grant:
         assert "变更的动议已经通过。您确认后公示" in building.read("officer", "/variation")
         building.press("officer", "/variation")
-        said = log.entries_of(building.works.project.ref)[-1]
-        assert (said.kind, "街道代为决定" in said.sentence) == ("notice.E6", True)
+        entry = log.entries_of(building.works.project.ref)[-1]
+        assert (entry.kind, "街道代为决定" in entry.sentence) == ("notice.E6", True)
 
 
 @pytest.mark.parametrize("grant", [True, False])
@@ -285,16 +285,16 @@ def test_nor_the_adoption_of_a_result(council: Council) -> None:
     round_ = story.close()
     with begin_write() as now:
         stay = {council.member(n).id for n in range(1, 5)}
-        for one in people.holders(round_.path, now, ("council_member",)):
-            if one.person_id not in stay:
-                db.session.get_one(RoleHolding, one[0]).until_on = now.date()
+        for holder in people.holders(round_.path, now, ("council_member",)):
+            if holder.person_id not in stay:
+                db.session.get_one(RoleHolding, holder[0]).until_on = now.date()
     with council.app.test_request_context():
         council.convene()
     council.open(4)
     council.open_item()
     assert council.call() == "to_office"
     decides(council, "officer", True)
-    said = next(one for one in log.entries_of(round_.ref) if one.kind == "round.adopted")
-    assert "由街道代为确认" in said.sentence
+    entry = next(logged for logged in log.entries_of(round_.ref) if logged.kind == "round.adopted")
+    assert "由街道代为确认" in entry.sentence
     page = Visits(council.app, council.clock).sees("", f"/rounds/{round_.code}")
     assert "议事会确认" not in page

@@ -82,9 +82,9 @@ def test_what_is_seen_is_what_is_kept_after_each_act(council: Council, waiting: 
     with begin_write() as now:
         actions.open_session(council.moderator, council.session, now)
     council.open_item(1)
-    one = seen(council)["items"][0]
-    assert [r["reason"] for r in one["recused"]] == ["亲属住在三号楼"]
-    assert one["motions"][0]["by_program"]
+    item = seen(council)["items"][0]
+    assert [r["reason"] for r in item["recused"]] == ["亲属住在三号楼"]
+    assert item["motions"][0]["by_program"]
     council.call(1)
     council.vote(1, yes=(1, 2), no=(4,))
     state = seen(council)
@@ -168,10 +168,10 @@ def test_pages_and_polls_show_the_same(council: Council, waiting: Waiting) -> No
     client = council.app.test_client()
     for page, view in (("/projector", "wall"), ("/live", "phone")):
         with counted() as asked:
-            whole = client.get(AT + page).get_data(as_text=True)
+            html = client.get(AT + page).get_data(as_text=True)
         assert len(asked) <= 4, asked
-        assert compact_html(poll(client, view=view).json["html"]) in whole
-        assert '<noscript><meta http-equiv="refresh"' in whole
+        assert compact_html(poll(client, view=view).json["html"]) in html
+        assert '<noscript><meta http-equiv="refresh"' in html
 
 
 def test_what_was_not_rung_is_found_within_seconds(
@@ -376,8 +376,8 @@ def test_the_doctor_finds_what_is_shown_and_not_kept(council: Council, waiting: 
             .where(Attendance.person_id == council.member(1).id)
             .values(left_at=Attendance.came_at)
         )
-    said = [f.what for f in (*live_checks.seen(), *live_checks.spoken())]
-    assert [w.split(":")[1].strip() for w in said] == [
+    messages = [f.what for f in (*live_checks.seen(), *live_checks.spoken())]
+    assert [w.split(":")[1].strip() for w in messages] == [
         "what is shown is not what is kept",
         "somebody spoke who was not there",
     ]

@@ -268,9 +268,9 @@ class Sessions(RuleBasedStateMachine):
             if moved.mover not in self.book.here:  # nobody divides it without its mover's word
                 self.refuses(self.council.divide, number, *HALVES)
                 return
-            made = self.council.divide(number, *HALVES)
+            parts = self.council.divide(number, *HALVES)
             moved.state = "split"
-            for place, (motion, text) in enumerate(zip(made, HALVES, strict=True), 1):
+            for place, (motion, text) in enumerate(zip(parts, HALVES, strict=True), 1):
                 self.book.motions[motion.number] = Moved(
                     "main", item, place=(*moved.place, place), text=text, mover=moved.mover
                 )
@@ -480,7 +480,7 @@ def test_random_sessions_keep_to_the_procedure(council: Council, waiting: Waitin
                 suppress_health_check=list(HealthCheck),
             ),
         )
-    except BaseException as said:
+    except BaseException as error:
         if Sessions.fault is not None:
-            raise Sessions.fault from said
+            raise Sessions.fault from error
         raise

@@ -124,7 +124,7 @@ def test_a_member_resigns_and_the_seat_is_filled_by_a_by_election(council: Counc
     with refused("not_held_yet"):
         done(count, council.as_("worker1"), place, row, 100, 40, {1: 25, 2: 15}, "")
     council.clock.forward(timedelta(days=3))
-    assert [one["late"] for one in desk_lines(council.as_("worker1"), council.now, "录入结果")] == [False]
+    assert [task["late"] for task in desk_lines(council.as_("worker1"), council.now, "录入结果")] == [False]
     row = seat_queries.by_election(place.id, row.id)
     with refused("counts_wrong"):
         done(count, council.as_("worker1"), place, row, 100, 30, {1: 25, 2: 15}, "")
@@ -186,7 +186,7 @@ def test_no_one_removes_a_member(council: Council) -> None:
     with begin_write() as now:
         db.session.get_one(RollEntry, entry.id).removed_at = now
     proposed = [i.what for i in seat_desk.desk(council.as_("admin"), council.now)]
-    assert any("名册" in one for one in proposed)
+    assert any("名册" in task for task in proposed)
     leave(council, 3, why="off_roll")
 
 
@@ -198,7 +198,7 @@ def test_the_clock_notes_vacancies_reminds_and_says_what_is_late(council: Counci
         db.session.get_one(RoleHolding, holding.id).until_on = today(council) + timedelta(days=20)
     council.pass_days(1)
     letters = db.session.query(Letter).filter_by(person_id=council.member(4).id).all()
-    assert any("任期" in one.msgid for one in letters)
+    assert any("任期" in notification.msgid for notification in letters)
     council.clock.forward(timedelta(days=21))
     council.tick()
     vacancy = seat_queries.open_vacancy(seat(council, 4).id)
@@ -227,8 +227,8 @@ def test_a_counted_by_election_is_late_with_those_who_certify(council: Council) 
     council.tick()
     [late] = [e for e in notices.entries_below(place.path, 0, 20) if e.kind == "seat.vacant_overdue"]
     assert "由居务监督委员会负责" in late.sentence
-    told = db.session.query(Letter).filter_by(msgid=late.sentence)
-    assert {one.person_id for one in told} == {council.as_("affairs").id}
+    notified = db.session.query(Letter).filter_by(msgid=late.sentence)
+    assert {notification.person_id for notification in notified} == {council.as_("affairs").id}
 
 
 def test_a_seat_is_made_once(council: Council) -> None:
@@ -239,13 +239,13 @@ def test_a_seat_is_made_once(council: Council) -> None:
         done(seat_actions.add_seat, admin, place, 30, "grid", "第9网格", None, today(council))
     with refused("not_allowed"):
         done(seat_actions.add_seat, council.moderator, place, 30, "group", "商户", None, today(council))
-    made = done(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
+    new_seat = done(seat_actions.add_seat, admin, place, 30, "group", "商户", None, today(council))
     args = ("organisation", today(council), date(2030, 1, 1))
     with refused("already_member"):
-        done(member_actions.add_member, admin, place, council.member(1).id, made, *args)
-    done(member_actions.add_member, admin, place, council.as_("resident09").id, made, *args)
+        done(member_actions.add_member, admin, place, council.member(1).id, new_seat, *args)
+    done(member_actions.add_member, admin, place, council.as_("resident09").id, new_seat, *args)
     with refused("seat_taken"):
-        done(member_actions.add_member, admin, place, council.as_("resident10").id, made, *args)
+        done(member_actions.add_member, admin, place, council.as_("resident10").id, new_seat, *args)
 
 
 def test_interests_are_new_rows_and_a_home_stays_sealed(council: Council) -> None:
@@ -261,7 +261,9 @@ def test_interests_are_new_rows_and_a_home_stays_sealed(council: Council) -> Non
         done(declare, council.as_("resident01"), place, "none", "")
     row = done(declare, by, place, "employer", "在物业公司任职", credit_code="91440300MA5EXAMPX1")
     standing = interest_queries.register(place.id, today(council))[by.id]
-    assert [one.kind for one in standing] == ["employer"]  # the earlier "nothing" has ended, and is kept
+    assert [interest.kind for interest in standing] == [
+        "employer"
+    ]  # the earlier "nothing" has ended, and is kept
     assert len(interest_queries.register(place.id, today(council), ended=True)[by.id]) == 2
     home = done(declare, by, place, "property", "")
     from micro_projects.community.places import map_queries
@@ -281,16 +283,16 @@ def test_interests_are_new_rows_and_a_home_stays_sealed(council: Council) -> Non
     done(interest_actions.end, by, place, row.id)
     assert kinds(council)[0] == "member.interests"
     items = [i.what for i in seat_desk.desk(council.member(21), council.now)]
-    assert any("利害关系" in one for one in items)
+    assert any("利害关系" in task for task in items)
 
 
 @pytest.mark.parametrize("kind", ["kin", "property", "other"])
 def test_a_firm_is_declared_under_any_kind_of_interest(council: Council, kind: str) -> None:
     place, by = council.founded.place(), council.member(1)
-    firm = {"organisation": "青禾园林", "credit_code": "91440300MA5EXAMPX1"}
-    done(interest_actions.declare, by, place, kind, "妹妹开的公司", **firm)
+    company = {"organisation": "青禾园林", "credit_code": "91440300MA5EXAMPX1"}
+    done(interest_actions.declare, by, place, kind, "妹妹开的公司", **company)
     [line] = interest_queries.register(place.id, today(council))[by.id]
-    assert (line.organisation, line.credit_code) == tuple(firm.values())
+    assert (line.organisation, line.credit_code) == tuple(company.values())
 
 
 @pytest.mark.each_database
@@ -328,15 +330,15 @@ def test_the_database_keeps_seats_by_itself(council: Council) -> None:
 
 
 def test_the_doctor_sees_a_seat_taken_twice_or_left_empty(council: Council) -> None:
-    def said() -> list[str]:
+    def findings() -> list[str]:
         return [f.what for check in (seat_checks.one_on_a_seat, seat_checks.vacancies) for f in check()]
 
-    assert said() == []
+    assert findings() == []
     with begin_write():
         db.session.execute(text("DROP TRIGGER council_member_fixed"))
         seats = {n: seat(council, n).id for n in (1, 2)}
         db.session.execute(text(f"UPDATE council_member SET seat_id = {seats[1]} WHERE seat_id = {seats[2]}"))
-    two, empty = said()
+    two, empty = findings()
     assert "seat 1" in two
     assert f"seat {seats[2]} is empty" in empty
 
@@ -372,7 +374,7 @@ def test_a_by_election_is_on_the_desks_of_offices_held_above_the_community(counc
     def asked() -> list[list[str]]:
         logins = ("resident28", "resident29", "worker9")
         lines = (desk_lines(council.as_(login), council.clock.now(), "第5席") for login in logins)
-        return [[one["what"].removeprefix(f"{place.name}议事会第5席") for one in some] for some in lines]
+        return [[task["what"].removeprefix(f"{place.name}议事会第5席") for task in some] for some in lines]
 
     place = council.founded.place()
     takes_office(council.founded, "resident28", "worker", "FT")

@@ -118,9 +118,9 @@ def test_minutes_have_everybody_what_was_said_and_corrections_by_any_member(
     corrects(browser(council, "council20"), at, "会议由副召集人作记录。")
 
 
-def corrects(client: Client, at: str, words: str) -> None:
+def corrects(client: Client, at: str, correction: str) -> None:
     assert "第1段不对" in client.get(f"{at}/minutes").text
-    assert client.post(f"{at}/suggestions", data={"paragraph": "1", "text": words}).status_code == 303
+    assert client.post(f"{at}/suggestions", data={"paragraph": "1", "text": correction}).status_code == 303
 
 
 def test_a_refusal_leads_back_to_the_meeting(moved: Council) -> None:
@@ -143,7 +143,7 @@ def test_who_was_ticked_by_mistake_is_not_drawn_to_sign(council: Council, waitin
     council.close()
     council.draw()
     drawn = db.session.query(LotPlace).filter_by(lot_id=minutes_actions.minutes_of(council.session).lot_id)
-    assert {one.member_id for one in drawn} == {council.member(n).id for n in range(1, 17)}
+    assert {position.member_id for position in drawn} == {council.member(n).id for n in range(1, 17)}
 
 
 @pytest.mark.parametrize(

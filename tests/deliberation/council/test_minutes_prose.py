@@ -135,13 +135,13 @@ def free(council: Council) -> None:
     council.vote(change, yes=range(1, 16), abstain=(16,))
     council.declare(change)
     parts = council.divide(change + 1, "会议室每周二、周四晚开放；", "由值班员管钥匙。")
-    one, two = (p.number for p in parts)
-    council.call(one)
-    council.vote(one, yes=range(1, 9), no=range(9, 17), abstain=(17,))
-    council.declare(one)
-    council.call(two, "secret")
-    council.vote(two, yes=range(1, 13), no=(13, 14))
-    council.declare(two)
+    first_part, second_part = (p.number for p in parts)
+    council.call(first_part)
+    council.vote(first_part, yes=range(1, 9), no=range(9, 17), abstain=(17,))
+    council.declare(first_part)
+    council.call(second_part, "secret")
+    council.vote(second_part, yes=range(1, 13), no=(13, 14))
+    council.declare(second_part)
 
 
 def lost(council: Council) -> None:
@@ -201,8 +201,8 @@ def test_a_session_with_everything_is_told_word_for_word(council: Council, waiti
     assert minutes is not None
     with council.app.test_request_context(headers={"Cookie": "lang=en"}):
         english = [wording.paragraph_shown(p) for p in json.loads(minutes.paragraphs)]
-    said = [re.sub("“[^”]*”", "", paragraph) for paragraph in english]
-    assert not [p for p in said if re.search("[，。；：、（）]", p)]
+    unquoted = [re.sub("“[^”]*”", "", paragraph) for paragraph in english]
+    assert not [p for p in unquoted if re.search("[，。；：、（）]", p)]
     assert "A tie: not carried." in english[12]
     assert "Called twice without an answer: 宋梓萱." in english[7]
 
@@ -226,9 +226,9 @@ def test_nothing_that_can_happen_is_without_its_sentence() -> None:
     assert set(drafting_words.CALLED) == set(vote_rules.FORMS)
     assert set(drafting_words.MOVED) | {"recuse"} == set(rules.MOTION_KINDS)
     assert set(drafting_words.CAME) == set(drafting_words.LATE) == set(rules.CHANNELS)
-    told = set(drafting_words.RESULT) | {"amended"}
+    minuted = set(drafting_words.RESULT) | {"amended"}
     before, after = {"moved", "seconded", "voting"}, {"granted", "denied", "voided"}
-    assert told | before | after == set(rules.MOTION_STATES)
+    assert minuted | before | after == set(rules.MOTION_STATES)
 
 
 def test_corrections_are_tracked_word_by_word_and_the_newest_accepted_is_read() -> None:
@@ -304,29 +304,29 @@ def test_a_carried_challenge_and_a_tabled_item_are_told_and_paper_says_the_same(
     council.close()
     minutes = queries.minutes(council.session.id)
     assert minutes is not None
-    told = minutes_actions.drafts_of(minutes)
+    paragraphs = minutes_actions.drafts_of(minutes)
     name = council.hall.names[council.member(5).id]
-    assert f"会前有人书面提出，{name}与本项有利害关系，应当回避。" in told[2]
-    assert told[3].startswith(f"先就回避申请表决：“{name}回避第1项")
-    assert told[3].endswith("通过。")
-    assert "提出程序动议：“" in told[4]
-    assert "应到20人" in told[4]
-    assert told[4].endswith("通过。")
-    assert told[5].endswith("没有付诸表决。")
-    assert told[6] == "本项没有议决，留待下次会议。"
-    on_paper(council, "正在核对、签署", *told)
+    assert f"会前有人书面提出，{name}与本项有利害关系，应当回避。" in paragraphs[2]
+    assert paragraphs[3].startswith(f"先就回避申请表决：“{name}回避第1项")
+    assert paragraphs[3].endswith("通过。")
+    assert "提出程序动议：“" in paragraphs[4]
+    assert "应到20人" in paragraphs[4]
+    assert paragraphs[4].endswith("通过。")
+    assert paragraphs[5].endswith("没有付诸表决。")
+    assert paragraphs[6] == "本项没有议决，留待下次会议。"
+    on_paper(council, "正在核对、签署", *paragraphs)
     council.pass_days(40)
     assert council.session.state == "stood"
-    on_paper(council, "未按期签署", "两次期限内签署不全", *told)
+    on_paper(council, "未按期签署", "两次期限内签署不全", *paragraphs)
 
 
-def on_paper(council: Council, *said: str) -> None:
+def on_paper(council: Council, *phrases: str) -> None:
     """The minutes' PDF says each of these, and so does the page."""
     at = f"/sessions/{council.code}/minutes"
     client = council.app.test_client()
     pdf = PdfReader(BytesIO(client.get(f"{at}.pdf").data))
     paper = re.sub(r"\s", "", "".join(page.extract_text() for page in pdf.pages))
     page = client.get(at).text
-    for one in said:
-        assert re.sub(r"\s", "", one) in paper
-        assert one in page
+    for phrase in phrases:
+        assert re.sub(r"\s", "", phrase) in paper
+        assert phrase in page

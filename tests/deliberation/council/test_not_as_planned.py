@@ -52,11 +52,11 @@ def test_who_would_have_come_is_told_that_it_is_moved_or_cancelled(council: Coun
     assert "将表决的动议" not in after.text
     assert disclosed(council)[0] == "session.cancelled"
     for person in (author, listener):
-        letters = person.open("/letters").text
-        assert ("会议室漏水" in letters, "取消：台风" in letters) == (True, True)
-    assert {one.weight for one in db.session.query(Letter).filter(Letter.msgid.contains("取消"))} == {
-        DEADLINE
-    }
+        inbox = person.open("/letters").text
+        assert ("会议室漏水" in inbox, "取消：台风" in inbox) == (True, True)
+    assert {
+        notification.weight for notification in db.session.query(Letter).filter(Letter.msgid.contains("取消"))
+    } == {DEADLINE}
     assert db.session.query(ContentPart).filter_by(name="said-1", body="台风".encode()).count() == 1
 
 
@@ -81,28 +81,28 @@ def test_withdrawn_called_off_put_off_and_adjourned(council: Council) -> None:
     council.open(14)
     council.open_item()
     chair, member = Person(council.app, "moderator"), Person(council.app, "council01")
-    desk, seat = f"/sessions/{council.code}/chair", f"/sessions/{council.code}/seat"
+    chair_url, seat = f"/sessions/{council.code}/chair", f"/sessions/{council.code}/seat"
     council.move("main", "每天清理。")
-    stale = chair.open(desk)
+    stale = chair.open(chair_url)
     assert "动议人撤回" in member.press(seat, "撤回我的动议").text
     noted = f"登记：{council.member(1).name}撤回动议"
     chair.press(stale, noted, 409)
     council.move("main", "每月清理。")
-    chair.press(desk, noted)
+    chair.press(chair_url, noted)
     council.move("main", "每周清理。")
     council.second(3)
-    chair.press(desk, "付表决", form="secret")
+    chair.press(chair_url, "付表决", form="secret")
     member.press(seat, "赞成")
-    again = chair.press(desk, "停止无记名表决，重新付表决")
+    again = chair.press(chair_url, "停止无记名表决，重新付表决")
     assert "下一个付表决：每周清理。" in again.text
     assert "您已经投过了" not in member.open(seat).text
     member.press(seat, "我要发言")
     assert "请宣布下一项：讨论：停车" in chair.press(again, "这一项留待下次会议").text
     assert [m.state for m in council.hall.motions] == ["withdrawn", "withdrawn", "lapsed"]
     assert "撤回发言要求" not in member.open(seat).text
-    assert "宣布休会" not in chair.open(desk).text
+    assert "宣布休会" not in chair.open(chair_url).text
     council.go(14)
-    ended = chair.press(desk, "人数不足，宣布休会")
+    ended = chair.press(chair_url, "人数不足，宣布休会")
     assert "会议中途人数不足，已经休会" in ended.text
     chair.client.set_cookie("lang", "en", domain="127.0.0.1")
     assert "lost its quorum and was adjourned" in chair.open(ended.path).text
@@ -167,13 +167,13 @@ def test_a_cycle_is_lost_and_challenges_are_voted(council: Council) -> None:
     council.challenge(3)
     council.challenge(4)
     council.open()
-    chair, desk = Person(council.app, "moderator"), f"/sessions/{council.code}/chair"
-    chair.press(desk, "开始第1项")
-    chair.press(chair.press(chair.press(desk, "付表决"), "全体赞成"), "宣布结果（由系统计算）")
+    chair, chair_url = Person(council.app, "moderator"), f"/sessions/{council.code}/chair"
+    chair.press(chair_url, "开始第1项")
+    chair.press(chair.press(chair.press(chair_url, "付表决"), "全体赞成"), "宣布结果（由系统计算）")
     for motion in (2, 3):
-        chair.press(desk, "付表决")
+        chair.press(chair_url, "付表决")
         council.vote(motion, no=range(5, 17))
-        chair.press(desk, "宣布结果（由系统计算）")
+        chair.press(chair_url, "宣布结果（由系统计算）")
     recusals = chair.open(f"/sessions/{council.code}/recusals").text
     assert f"会议决定回避 有人提出{council.member(3).name}" in recusals
     assert f"会议决定不必回避 有人提出{council.member(4).name}" in recusals
@@ -188,10 +188,10 @@ def test_a_by_election_is_void_before_or_after_its_count(council: Council) -> No
         member_actions.resign(council.member(5), place, date(2026, 3, 3), now)
 
     def announce() -> None:
-        told = ("elected", date(2026, 3, 4), "二楼", date(2030, 1, 1), ["resident05"])
+        details = ("elected", date(2026, 3, 4), "二楼", date(2030, 1, 1), ["resident05"])
         with begin_write() as now:
             election_actions.announce(
-                council.as_("worker1"), place, seat_queries.seat(place.id, 5), *told, now
+                council.as_("worker1"), place, seat_queries.seat(place.id, 5), *details, now
             )
 
     announce()
@@ -232,12 +232,12 @@ def test_a_session_left_lying_with_its_quorum_is_not_said_to_have_lacked_it(
         council.come(*range(1, 17))
     council.pass_days(1 if opened else 10)
     assert queries.without_quorum(council.founded.community) == [False]
-    (said,) = published("session.adjourned" if opened else "session.unrecorded")
-    assert "needed" not in said
+    (facts,) = published("session.adjourned" if opened else "session.unrecorded")
+    assert "needed" not in facts
     resident = Person(council.app, "resident01")
     for path in (f"/sessions/{council.code}", "/c/FT-LH/sessions"):
         page = resident.open(path).text
-        assert not any(words in page for words in ("人数不够，会议", "人数不足，"))
+        assert not any(phrase in page for phrase in ("人数不够，会议", "人数不足，"))
     for login, part in (("resident01", "live"), ("moderator", "projector"), ("moderator", "chair")):
         page = Person(council.app, login).open(f"/sessions/{council.code}/{part}").text
         assert "会议已经结束" in page

@@ -34,10 +34,10 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
-        return act_of(*args, now, **more)
+        return action(*args, now, **more)
 
 
 @pytest.fixture
@@ -74,8 +74,8 @@ def test_first_come_first_seated(two_seats: Council) -> None:
     done(cancel, council.as_("resident01"), council.session)
     third = council.as_("resident03").id
     assert observer_queries.places(council.session, third).mine == "seat"
-    told = db.session.scalars(select(Letter.id).where(Letter.person_id == third)).all()
-    assert len(told) == 1
+    notified = db.session.scalars(select(Letter.id).where(Letter.person_id == third)).all()
+    assert len(notified) == 1
     council.open(16)
     with refused("observers_closed"):
         done(sign_up, council.as_("resident01"), council.session)
@@ -97,14 +97,14 @@ def test_the_last_seat_under_a_race(two_seats: Council) -> None:
     code, seats, together = council.code, [], threading.Barrier(6)
     db.session.rollback()
 
-    def one(by: Any) -> None:
+    def sign_up(by: Any) -> None:
         with council.app.app_context():
             together.wait()
             with begin_write() as now:
                 seats.append(observer_actions.sign_up(by, queries.session(code), now))
             db.session.remove()
 
-    threads = [threading.Thread(target=one, args=(by,)) for by in people]
+    threads = [threading.Thread(target=sign_up, args=(by,)) for by in people]
     for thread in threads:
         thread.start()
     for thread in threads:

@@ -284,7 +284,7 @@ def test_members_and_requirements_over_http(council: Council, people: People) ->
         page = post("resident09", f"{base}/interests", 422, kind=kind, text="有来往", **{typed: "写下的"})
         assert ("下面填了" in page, "写下的" in page) == (True, True)
     page = post("resident09", f"{base}/interests", 422, kind="kin", text="妹妹开店", kin_name="外地的")
-    assert all(one in page for one in ("姓名和编号都请空着", "名称和代码都会公开", "都从今天算起"))
+    assert all(phrase in page for phrase in ("姓名和编号都请空着", "名称和代码都会公开", "都从今天算起"))
     unused = {"organisation": "无", "credit_code": "／", "relation": "本人", "kin_name": "没有。"}
     post("resident09", f"{base}/interests", kind="other", text="爱下棋", **unused)
     assert "爱下棋，无" not in get("", f"{base}/register")

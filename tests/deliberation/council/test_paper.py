@@ -100,12 +100,12 @@ def test_record_takes_effect_on_confirmation_with_real_times(council, waiting):
 def test_mistakes_are_named_and_keep_the_input(council, waiting):
     waiting.interested = {council.member(9).id}
     hold_on_paper(council, "楼道照明")
-    one = get_tokens(council, 1)
+    first_member = get_tokens(council, 1)
     for changes, error in [
         ({"started_at": format_time(council, -1)}, "不早于通知"),
         ({"ended_at": format_time(council, 5)}, "结束时间要在"),
         ({"item-1-no": get_tokens(council, 20)}, "第1项：.*不在到会名单"),
-        ({"item-1-no": one, "item-1-away": one}, "第1项：.*不止一次"),
+        ({"item-1-no": first_member, "item-1-away": first_member}, "第1项：.*不止一次"),
         ({"item-1-no": get_tokens(council, 9)}, "第1项：.*须回避"),
         ({"item-1-away": get_tokens(council, 1, 2)}, "第1项：表决时人数不够"),
         ({"item-2-motion": "main"}, "第2项：动议没有文字"),

@@ -41,9 +41,9 @@ def test_nobody_is_told_of_a_vote_that_was_not_or_will_not_be_held(council: Coun
     story = Story(council.app, council.clock, council.founded).begin(Pack(resolve_by="council"))
     other = story.screened(True, OTHER, "resident02")
     proposal = story.deliberating()
-    for one in (other, proposal):
+    for candidate in (other, proposal):
         with begin_write() as now:
-            conditions.opine(story.as_("officer"), one, one.estimate, now)
+            conditions.opine(story.as_("officer"), candidate, candidate.estimate, now)
     assert too_few(council) == "to_residents"
     council.open_item(2)
     council.call(2)

@@ -51,8 +51,8 @@ def test_from_call_to_minutes(council: Council, monkeypatch: pytest.MonkeyPatch)
     assert not minutes.reservation
     text = minutes_actions.text_of(minutes, [])
     assert "赞成8票，反对2票，弃权1票" in text
-    (told,) = heard
-    motions = told[1]  # type: ignore[index]
+    (event_args,) = heard
+    motions = event_args[1]  # type: ignore[index]
     assert [(m.purpose, m.choice, m.yes, m.no, m.abstain) for m in motions] == [
         ("proposal.advance", "carry", 8, 2, 1),
         ("free", "lose", 8, 8, 0),

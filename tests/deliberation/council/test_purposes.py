@@ -17,8 +17,8 @@ SCHEMAS = Path(__file__).parents[3] / "docs" / "schemas"
 
 def purposes(schema: Any) -> Iterator[set[str]]:
     """What each `purpose` of a schema allows."""
-    if isinstance(schema, dict) and isinstance(one := schema.get("purpose"), dict):
-        yield {*one.get("enum", ()), *(choice["const"] for choice in one.get("oneOf", ()))}
+    if isinstance(schema, dict) and isinstance(definition := schema.get("purpose"), dict):
+        yield {*definition.get("enum", ()), *(choice["const"] for choice in definition.get("oneOf", ()))}
     for inner in schema.values() if isinstance(schema, dict) else schema if isinstance(schema, list) else ():
         yield from purposes(inner)
 
@@ -27,10 +27,12 @@ def test_every_purpose_fits_the_published_schemas(inside: Any) -> None:
     every = {*cycle_hooks.list_due_motions.kinds(), FREE}
     assert set(disclosures.CODES["purpose"]) == every
     allowed = [
-        (path.stem, one)
+        (path.stem, values)
         for path in SCHEMAS.glob("*.json")
-        for one in purposes(json.loads(path.read_text("utf-8")))
-        if FREE in one
+        for values in purposes(json.loads(path.read_text("utf-8")))
+        if FREE in values
     ]
     assert len(allowed) >= 8
-    assert [kind for kind, one in allowed if one != (set(MAY) if kind == "committee.set" else every)] == []
+    assert [
+        kind for kind, values in allowed if values != (set(MAY) if kind == "committee.set" else every)
+    ] == []

@@ -44,16 +44,16 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
-        return act_of(*args, now, **more)
+        return action(*args, now, **more)
 
 
 def aside(council: Council) -> dict[int, tuple[str, str]]:
     """Who stands aside from the first item: source and reason."""
     stood = council.hall.recusals[council.item().id]
-    return {one.person_id: (one.source, one.reason) for one in stood}
+    return {recusal.person_id: (recusal.source, recusal.reason) for recusal in stood}
 
 
 @pytest.mark.parametrize(
@@ -124,8 +124,8 @@ def test_found_by_household_kin_firm_and_distance(council: Council, kind: str) -
     }
     assert council.hall.count(council.item()).base == (17 if built else 18)
     assert member_queries.next_aside(place.id, council.member(7).id)[0].reason == grounds["property"]
-    said = "".join(one[1] for one in aside(council).values())
-    assert not set("0123456789") & set(said)
+    reasons = "".join(recusal[1] for recusal in aside(council).values())
+    assert not set("0123456789") & set(reasons)
 
 
 def test_a_challenge_is_told_put_and_decided(council: Council, waiting: Waiting) -> None:

@@ -43,10 +43,10 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(act_of: Callable[..., Any], *args: Any, **more: Any) -> Any:
+def done(action: Callable[..., Any], *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
-        return act_of(*args, now, **more)
+        return action(*args, now, **more)
 
 
 def now_of(now: datetime) -> str:
@@ -86,10 +86,10 @@ def test_the_call_is_disclosed_and_members_told(council: Council, waiting: Waiti
     session = council.convene()
     (entry,) = notices.entries_of(session.ref)
     assert entry.kind == "session.called"
-    told = db.session.scalar(
+    notified = db.session.scalar(
         select(func.count()).select_from(Letter).where(Letter.url == f"/sessions/{council.code}")
     )
-    assert told == 21
+    assert notified == 21
 
 
 def test_what_is_on_an_agenda_is_not_listed_twice(council: Council, waiting: Waiting) -> None:
@@ -232,8 +232,8 @@ def test_a_third_session_after_two(council: Council, waiting: Waiting) -> None:
         council.come(1, 2)
         done(actions.adjourn, council.moderator, council.session)
         assert council.session.state == "adjourned"
-    told = db.session.scalars(select(Letter.person_id).where(Letter.url == "/c/FT-LH/sessions/new")).all()
-    assert set(told) == {council.as_("officer").id, council.as_("officer2").id}
+    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == "/c/FT-LH/sessions/new")).all()
+    assert set(notified) == {council.as_("officer").id, council.as_("officer2").id}
     with refused("third_is_officers"):
         place = council.founded.place()
         done(
@@ -694,11 +694,11 @@ def test_the_signers_number_is_asked_for_once_while_it_is_of_use(ended: Council,
     def asked(login):
         return desk_lines(ended.as_(login), ended.now, "抽签")
 
-    lot = done(minutes_actions.name_lot, ended.moderator, ended.session, "", None)
-    page, until = f"/lots/{lot.code}", queries.minutes(ended.session.id).due_at
-    assert [(one["deadline"], bool(one["blocked"])) for one in asked("worker1")] == [(until, True)]
-    ended.clock.move_to(lot.number_due_at)
-    assert [(one["late"], one["blocked"]) for one in asked("worker1")] == [(False, [])]
+    draw = done(minutes_actions.name_lot, ended.moderator, ended.session, "", None)
+    page, until = f"/lots/{draw.code}", queries.minutes(ended.session.id).due_at
+    assert [(task["deadline"], bool(task["blocked"])) for task in asked("worker1")] == [(until, True)]
+    ended.clock.move_to(draw.number_due_at)
+    assert [(task["late"], task["blocked"]) for task in asked("worker1")] == [(False, [])]
     done(minutes_actions.enter_number, ended.as_("worker1"), ended.session, "123456")
     assert (len(asked("worker1")), len(asked("moderator"))) == (0, 1)
     assert "不用再抽" not in client.get(page).text
@@ -762,30 +762,30 @@ def test_drafted_minutes_never_change(ended: Council) -> None:
 
 def test_a_fifth_requires_a_session_and_overdue_is_disclosed(council: Council, waiting: Waiting) -> None:
     place = council.founded.place()
-    requirement = done(requirement_actions.start, council.member(1), place, "电梯停运")
+    petition = done(requirement_actions.start, council.member(1), place, "电梯停运")
     for n in (2, 3, 4):
-        done(requirement_actions.sign, council.member(n), requirement)
-    assert requirement.state == "open"
-    done(requirement_actions.sign, council.member(5), requirement)
-    assert requirement.state == "reached"
+        done(requirement_actions.sign, council.member(n), petition)
+    assert petition.state == "open"
+    done(requirement_actions.sign, council.member(5), petition)
+    assert petition.state == "reached"
     with refused("no_requirement"):
-        done(requirement_actions.sign, council.member(6), requirement)
+        done(requirement_actions.sign, council.member(6), petition)
     assert any(i.endpoint == "council.convene" for i in desk(council.moderator, council.now))
     council.pass_days(8)
-    assert requirement.overdue_at is not None
+    assert petition.overdue_at is not None
     kinds = [e.kind for e in notices.entries_below(place.path, 0, 5)]
     assert "session.requirement_overdue" in kinds
     when = council.now + timedelta(days=4)
     session = done(convening_actions.convene, council.as_("officer"), place, when, "二楼")
-    assert requirement.state == "met"
-    assert requirement.session_id == session.id
+    assert petition.state == "met"
+    assert petition.session_id == session.id
     council.code = session.code
     assert "电梯停运" in council.item(2).text_zh
 
 
 def test_a_requirement_lapses(council: Council) -> None:
-    requirement = done(requirement_actions.start, council.member(1), council.founded.place(), "电梯停运")
+    petition = done(requirement_actions.start, council.member(1), council.founded.place(), "电梯停运")
     (line,) = desk_lines(council.member(2), council.now, "看是否联署")
     assert line["deadline"] == council.now + timedelta(days=30)
     council.pass_days(31)
-    assert requirement.state == "lapsed"
+    assert petition.state == "lapsed"

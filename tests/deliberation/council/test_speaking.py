@@ -249,20 +249,24 @@ def test_the_cycles_other_sessions_count(open_item: Council) -> None:
 @pytest.mark.database_specific
 def test_the_database_keeps_it_too(open_item: Council) -> None:
     council = open_item
-    one, two = ask(council, 1), ask(council, 2)
-    give(council, one)
+    first, second = ask(council, 1), ask(council, 2)
+    give(council, first)
     item, other = council.item(1).id, council.item(2).id
 
     def write(statement: Any, match: str) -> None:
         with pytest.raises(Exception, match=match), begin_write():
             db.session.execute(statement)
 
-    given = db.session.scalars(select(Speech.given_at).where(Speech.number == one)).one()
-    write(update(Speech).where(Speech.number == two).values(given_at=given), "(?i)unique|uq_speech_speaking")
-    write(update(Speech).where(Speech.number == one).values(item_id=other), "speech_kept")
-    write(update(Speech).where(Speech.number == one).values(out_of_order_reason="x"), "speech_kept")
-    write(update(Speech).where(Speech.number == one).values(paused_seconds=-1), "speech_kept|paused_seconds")
-    ruled = update(Speech).where(Speech.number == one).values(ruling="sustained", ruling_reason="对")
+    given = db.session.scalars(select(Speech.given_at).where(Speech.number == first)).one()
+    write(
+        update(Speech).where(Speech.number == second).values(given_at=given), "(?i)unique|uq_speech_speaking"
+    )
+    write(update(Speech).where(Speech.number == first).values(item_id=other), "speech_kept")
+    write(update(Speech).where(Speech.number == first).values(out_of_order_reason="x"), "speech_kept")
+    write(
+        update(Speech).where(Speech.number == first).values(paused_seconds=-1), "speech_kept|paused_seconds"
+    )
+    ruled = update(Speech).where(Speech.number == first).values(ruling="sustained", ruling_reason="对")
     write(ruled, "(?i)check|ruling")
     write(text("DELETE FROM speech"), "speech_no_delete")
     row = {

@@ -21,9 +21,9 @@ WHERE = {"venue": "二楼会议室", "topics": "楼道堆物怎么办"}
 
 def named(page: str, after: str) -> datetime:
     """The time that follows these words, as it is read."""
-    said = re.search(after + r"(?:\d+年)?(\d+)月(\d+)日 周. (\d\d):(\d\d)", page)
-    assert said is not None
-    month, day, hour, minute = map(int, said.groups())
+    match = re.search(after + r"(?:\d+年)?(\d+)月(\d+)日 周. (\d\d):(\d\d)", page)
+    assert match is not None
+    month, day, hour, minute = map(int, match.groups())
     return datetime(2026, month, day, hour, minute, tzinfo=ZONE)
 
 

@@ -40,8 +40,8 @@ def test_a_session_about_last_year_alone_is_in_last_years_files(council: Council
     _, proposal = priced(council, "residents")
     cycles.opened(council.founded, council.now, year=2027)
     code = carries(council)
-    for of in ("FT-LH/2026", "FT-LH/2027", proposal.code):
-        assert faults(council, of, tmp_path) == []
+    for scope in ("FT-LH/2026", "FT-LH/2027", proposal.code):
+        assert faults(council, scope, tmp_path) == []
     assert [(row["session"], row["about"]) for row in table("decisions.csv")] == [(code, proposal.code)]
     assert table("sessions.csv", 2027) == []
 
@@ -95,11 +95,11 @@ def test_a_session_is_in_the_bundle_of_every_year_that_it_had_a_matter_of(
     council.vote(yes=range(1, 17))
     council.declare()
     minuted(council)
-    told = {f"logs/QH/disclosures/{one.index}.json" for one in log.entries_of(council.session.ref)}
-    for of in ("FT-LH/2026", "FT-LH/2027", proposal.code):
-        assert faults(council, of, tmp_path) == []
+    entry_paths = {f"logs/QH/disclosures/{entry.index}.json" for entry in log.entries_of(council.session.ref)}
+    for scope in ("FT-LH/2026", "FT-LH/2027", proposal.code):
+        assert faults(council, scope, tmp_path) == []
         with ZipFile(tmp_path / "b.zip") as opened:
-            assert told <= set(opened.namelist()), of
+            assert entry_paths <= set(opened.namelist()), scope
     assert (table("decisions.csv"), len(table("sessions.csv", 2027))) == ([], 1), "open data counts it once"
     assert b"".join(bundle.make("FT-LH/2026", size)) == before
 

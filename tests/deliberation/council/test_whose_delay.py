@@ -26,9 +26,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integr
 
 
 def late(subject) -> list[str]:
-    entries = [one for one in log.entries_of(subject.ref) if one.kind.endswith(".overdue")]
+    entries = [entry for entry in log.entries_of(subject.ref) if entry.kind.endswith(".overdue")]
     return [
-        format_message(one.sentence, canonical.load(one.sentence_facts.encode()), "zh") for one in entries
+        format_message(entry.sentence, canonical.load(entry.sentence_facts.encode()), "zh")
+        for entry in entries
     ]
 
 
@@ -47,8 +48,8 @@ def test_an_appeal_against_screening(council: Council) -> None:
     council.tick()
     assert late(proposal) == []
     story.pass_days(25)
-    [said] = late(proposal)
-    assert f"应在{last_minute(until)}前由街道" in said
+    [message] = late(proposal)
+    assert f"应在{last_minute(until)}前由街道" in message
     assert "街道逾期没有决定" in visits.sees("", page)
     assert "请尽快召集会议" not in visits.sees("moderator", "/letters")
 
@@ -69,8 +70,8 @@ def test_a_refusal_does_not_stand_by_the_silence_of_the_office(
     until = last_minute(council.motion().due_at)
     story.pass_days(45)
     assert proposal.state == "refused"
-    [said] = late(proposal)
-    assert f"是否提请区里复议，应在{until}前由街道" in said
+    [message] = late(proposal)
+    assert f"是否提请区里复议，应在{until}前由街道" in message
     assert "前由街道代为决定" in Objecting(story).sees("", f"/proposals/{proposal.code}")
     with begin_write() as now:
         vote_effects.decide_in_office(
@@ -89,6 +90,6 @@ def test_the_end_of_a_project(council: Council) -> None:
     council.close()
     until = council.motion().due_at
     works.pass_days(45)
-    [said] = [one for one in late(works.project) if "表决终止" in one]
-    assert f"由街道专员办理，期限是{last_minute(until)}" in said
+    [message] = [text for text in late(works.project) if "表决终止" in text]
+    assert f"由街道专员办理，期限是{last_minute(until)}" in message
     assert "由居民议事会办理" not in ProjectPages(works).read("")

@@ -31,9 +31,9 @@ pytestmark = pytest.mark.founded
 JOINT = replace(TEXT, title="座椅和软垫一起做", kind="works", estimate=Money.yuan(50_000))
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -127,24 +127,24 @@ def test_amending_keeps_the_old_and_asks_for_a_new_opinion(story: Story) -> None
 
 def test_a_merge_by_agreement_of_all(story: Story) -> None:
     first, second = two(story)
-    one, other = story.as_("resident01"), story.as_("resident02")
-    refused("merge_needs_others", lambda now: text_actions.offer_merge(one, first, [], JOINT, now))
-    refused("merge_needs_others", lambda now: text_actions.offer_merge(one, first, [first], JOINT, now))
+    author, other = story.as_("resident01"), story.as_("resident02")
+    refused("merge_needs_others", lambda now: text_actions.offer_merge(author, first, [], JOINT, now))
+    refused("merge_needs_others", lambda now: text_actions.offer_merge(author, first, [first], JOINT, now))
     refused("not_author", lambda now: text_actions.offer_merge(other, first, [second], JOINT, now))
     numbered = replace(JOINT, wish=f"{JOINT.wish}请打13800000051。")
-    refused("public_contact", lambda now: text_actions.offer_merge(one, first, [second], numbered, now))
+    refused("public_contact", lambda now: text_actions.offer_merge(author, first, [second], numbered, now))
     with begin_write() as now:
-        offer = text_actions.offer_merge(one, first, [second], JOINT, now)
-    assert [one["deadline"] for one in desk_lines(other, story.now, "是否同意合并")] == [offer.due_at]
+        offer = text_actions.offer_merge(author, first, [second], JOINT, now)
+    assert [task["deadline"] for task in desk_lines(other, story.now, "是否同意合并")] == [offer.due_at]
     refused("merge_open", lambda now: text_actions.offer_merge(other, second, [first], JOINT, now))
     assert first.version == 1
-    refused("merge_closed", lambda now: text_actions.answer_merge(one, offer, first, True, now))
-    refused("not_author", lambda now: text_actions.answer_merge(one, offer, second, True, now))
+    refused("merge_closed", lambda now: text_actions.answer_merge(author, offer, first, True, now))
+    refused("not_author", lambda now: text_actions.answer_merge(author, offer, second, True, now))
     with begin_write() as now:
         text_actions.answer_merge(other, offer, second, True, now)
     assert (first.state, first.version, first.title) == ("deliberating", 2, JOINT.title)
     assert (second.state, second.merged_into_id) == ("merged", first.id)
-    assert journal_hooks.find_interested_people("proposal", first.id) == {one.id, other.id}
+    assert journal_hooks.find_interested_people("proposal", first.id) == {author.id, other.id}
     refused("merge_closed", lambda now: text_actions.answer_merge(other, offer, second, False, now))
 
 

@@ -26,17 +26,17 @@ from support.statements import counted
 pytestmark = pytest.mark.founded
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
 def said(
-    story: Story, proposal: Proposal, words: str = "好", stance: str = "for", who: str = "resident05"
+    story: Story, proposal: Proposal, text: str = "好", stance: str = "for", who: str = "resident05"
 ) -> Comment:
     with begin_write() as now:
-        return actions.comment(story.as_(who), proposal, stance, words, now)
+        return actions.comment(story.as_(who), proposal, stance, text, now)
 
 
 def sign_in(client: Client, login: str) -> None:
@@ -46,8 +46,8 @@ def sign_in(client: Client, login: str) -> None:
 
 def token_of(comment: Comment) -> str:
     rows = queries.threads(comment.proposal_id, 0, 400, None)
-    every = [one for row in rows for one in (row, *row.replies)]
-    return next(one.token for one in every if one.comment.id == comment.id)
+    every = [shown_comment for row in rows for shown_comment in (row, *row.replies)]
+    return next(shown_comment.token for shown_comment in every if shown_comment.comment.id == comment.id)
 
 
 def test_who_may_speak_and_when(story: Story) -> None:
@@ -76,7 +76,7 @@ def test_replies_are_of_one_level_and_of_the_same_proposal(story: Story) -> None
     refused("one_level", lambda now: actions.reply(resident, proposal, below, "再说", now))
     refused("no_comment", lambda now: actions.reply(resident, other, first, "张冠李戴", now))
     row = queries.threads(proposal.id, 0, 10, None)[0]
-    assert [one.text for one in row.replies] == ["同意"]
+    assert [reply.text for reply in row.replies] == ["同意"]
     assert row.more == 1
     assert queries.arguments([proposal.id])[proposal.id] == {"for": 1, "replies": 1}
 
@@ -86,8 +86,8 @@ def test_own_words_are_edited_for_ten_minutes_then_corrected(story: Story) -> No
     comment = said(story, proposal, "要装四张座椅。")
     author = story.as_("resident05")
 
-    def revise(words: str, correcting: bool = False) -> Callable[[datetime], object]:
-        return lambda now: actions.revise(author, proposal, comment, words, now, correcting=correcting)
+    def revise(text: str, correcting: bool = False) -> Callable[[datetime], object]:
+        return lambda now: actions.revise(author, proposal, comment, text, now, correcting=correcting)
 
     refused("same_words", revise("要装四张座椅。"))
     story.clock.forward(timedelta(minutes=9, seconds=59))
@@ -155,8 +155,8 @@ def test_the_database_itself_guards_words(story: Story) -> None:
         "comment_one_level ": f"{new}({other.id}, {stranger}, {comment.id}, 1, '', {at})",
         "ck_comment_reply": f"{new}({proposal.id}, {stranger}, {comment.id}, 1, 'for', {at})",
     }
-    for guard, statement in broken.items():
-        with pytest.raises(DatabaseError, match=guard.strip()):
+    for trigger, statement in broken.items():
+        with pytest.raises(DatabaseError, match=trigger.strip()):
             db.session.execute(sa.text(statement))
         db.session.rollback()
     db.session.execute(sa.text(f"{new_text}({comment.id}, 2, {comment.author_id}, '好', TRUE, {at})"))
@@ -267,17 +267,17 @@ def test_a_page_asks_the_same_however_much_was_said(story: Story, client: Client
     assert started <= story.now
 
 
-def _id_of(words: str) -> int:
-    return db.session.scalars(sa.select(CommentText.comment_id).where(CommentText.text == words)).one()
+def _id_of(text: str) -> int:
+    return db.session.scalars(sa.select(CommentText.comment_id).where(CommentText.text == text)).one()
 
 
 def test_what_is_hidden_is_counted_in_the_notice_and_not_shown(story: Story) -> None:
     proposal = story.deliberating()
     gone = said(story, proposal, "他家电话82000000", "against")
     said(story, proposal, "我赞成", "for", "resident06")
-    words = reviews.words(token_of(gone))[0]
+    contribution = reviews.words(token_of(gone))[0]
     with begin_write() as now:
-        report = review_actions.report(story.as_("resident08"), words, "personal", "有电话号码", now)
+        report = review_actions.report(story.as_("resident08"), contribution, "personal", "有电话号码", now)
     with begin_write() as now:
         review = reviews.by_id(report.review_id)
         review_actions.decide(story.as_("moderator"), review, True, "personal", "写了别人的电话。", now)

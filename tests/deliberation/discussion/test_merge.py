@@ -79,13 +79,15 @@ def test_each_author_reads_word_by_word_what_became_of_the_own_text(story: Story
 def test_who_seconded_either_seconds_the_joint_one_once(story: Story) -> None:
     first, second, offer = offered(story)
     place = first.place_id
-    one, other = (set(proposals.seconding_entries(p.id, place)) for p in (first, second))
-    assert one & other
-    assert one ^ other
+    first_supporters, second_supporters = (
+        set(proposals.seconding_entries(p.id, place)) for p in (first, second)
+    )
+    assert first_supporters & second_supporters
+    assert first_supporters ^ second_supporters
     with begin_write() as now:
         text_actions.answer_merge(story.as_("resident02"), offer, second, True, now)
-    assert set(proposals.seconding_entries(first.id, place)) == one | other
-    assert first.seconds == len(one | other)
+    assert set(proposals.seconding_entries(first.id, place)) == first_supporters | second_supporters
+    assert first.seconds == len(first_supporters | second_supporters)
     assert list(checks.seconds()) == []
 
 

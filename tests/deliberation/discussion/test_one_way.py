@@ -78,10 +78,10 @@ def test_a_photo_is_shown_for_as_long_as_the_words_are(story: Story, client: Cli
     url = picture_on(page)
     assert 'alt="路牙子破在这里。"' in page
     assert client.get(url).mimetype == "image/jpeg"
-    words = conduct.contributed(url.split("/")[2])
-    assert words
+    contribution = conduct.contributed(url.split("/")[2])
+    assert contribution
     with begin_write() as now:
-        review_actions.report(story.as_("resident06"), words, "personal", "拍到了门牌。", now)
+        review_actions.report(story.as_("resident06"), contribution, "personal", "拍到了门牌。", now)
     review = db.session.scalars(sa.select(WordsReview)).one()
     judged = f"/files/{db.session.scalars(sa.select(File.token)).one()}/960"
     assert judged not in client.get(f"/words/reviews/{review.token}").text

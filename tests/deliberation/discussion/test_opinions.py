@@ -46,9 +46,9 @@ def sign_in(client: Client, login: str) -> None:
     assert client.post("/sign-in", data={"login": login, "password": PASSWORD}).status_code == 303
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -87,12 +87,12 @@ def test_a_price_is_what_its_items_come_to() -> None:
 
 
 def test_what_the_opinions_come_to() -> None:
-    price, whole = Money(5), opinion_rules.assessed
-    assert whole(1, None, None, quoted=False) is None
-    assert whole(1, True, None, quoted=False) is None
-    assert whole(1, None, price, quoted=False) is None
-    assert whole(1, None, price, quoted=True) is not None
-    infeasible = whole(1, False, price, quoted=False)
+    price, assess = Money(5), opinion_rules.assessed
+    assert assess(1, None, None, quoted=False) is None
+    assert assess(1, True, None, quoted=False) is None
+    assert assess(1, None, price, quoted=False) is None
+    assert assess(1, None, price, quoted=True) is not None
+    infeasible = assess(1, False, price, quoted=False)
     assert infeasible is not None
     assert infeasible.price is None
 
@@ -162,10 +162,10 @@ def asked(story: Story, who: str) -> bool:
 @pytest.mark.each_database
 def test_the_author_of_what_was_merged_into_it_is_not_asked_for_an_opinion(story: Story) -> None:
     part = story.screened(True, OTHER, "resident02")
-    whole = story.deliberating()
+    survivor = story.deliberating()
     with begin_write() as now:
-        part.merged_into_id = whole.id
-        transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=whole.code)
+        part.merged_into_id = survivor.id
+        transition_proposal(part, "merge", by=story.as_("resident02"), at=now, into=survivor.code)
         give_role(story.as_("admin"), places.place("FT"), part.author_id, "officer", now.date(), None, now)
     assert (asked(story, "resident02"), asked(story, "officer")) == (False, True)
 
@@ -180,7 +180,7 @@ def test_a_new_text_needs_all_three_anew(story: Story) -> None:
     with begin_write() as now:
         text_actions.amend(story.as_("resident01"), proposal, replace(TEXT, title="座椅"), now)
     assert opinion_queries.blocked(proposal) == "no_opinion"
-    assert [one.lacking for one in opinion_queries.awaited()] == [("opinion", "legality")]
+    assert [awaited.lacking for awaited in opinion_queries.awaited()] == [("opinion", "legality")]
     assert proposal_hooks.get_estimated_price(proposal.id) is None
 
 
@@ -271,11 +271,11 @@ def test_the_database_keeps_a_prices_items(story: Story) -> None:
         conditions.opine(story.as_("officer"), proposal, Money.yuan(100), now)
     priced = opinion_queries.of(proposal).of["price"].id
     more = "INSERT INTO opinion_item (opinion_id, number, item, unit, quantity, unit_price, amount) VALUES "
-    for values, guard in (
+    for values, constraint in (
         (f"({priced}, 2, 'x', 'y', 1000, 1, 1)", "opinion_item_within"),
         (f"({priced}, 2, 'x', 'y', 1000, 5, 0)", "ck_opinion_item_amount"),
     ):
-        with pytest.raises(DatabaseError, match=guard):
+        with pytest.raises(DatabaseError, match=constraint):
             db.session.execute(sa.text(more + values))
         db.session.rollback()
     for table in ("opinion", "opinion_item"):

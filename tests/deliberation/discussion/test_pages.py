@@ -94,8 +94,8 @@ def test_offices(story: Story, client: Client) -> None:
     assert client.post(f"{here}/quotation", data=quoted).status_code == 303
     assert "某公司" in client.get(here).text
     sign_in(client, "committee")
-    said = client.post("/c/FT-LH/2026/agenda-opinion", data={"text": "好"})
-    assert said.status_code == 409
+    response = client.post("/c/FT-LH/2026/agenda-opinion", data={"text": "好"})
+    assert response.status_code == 409
     assert "程序照常进行" in client.get("/c/FT-LH/2026/agenda-opinion").text
     sign_in(client, "resident09")
     assert client.post(f"{here}/opinion/feasibility", data={"favourable": "yes"}).status_code == 403

@@ -34,7 +34,7 @@ def test_from_opinion_to_notice(story: Story) -> None:
         assert cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, now) == []
         conditions.opine(story.as_("officer"), proposal, Money.yuan(17_500), now)
     due = cycle_hooks.list_due_motions("proposal.advance", proposal.place_id, story.now)
-    assert [one.subject for one in due] == [proposal.ref]
+    assert [due_motion.subject for due_motion in due] == [proposal.ref]
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "proposal.advance", proposal.id, "carry", story.as_("moderator"), now

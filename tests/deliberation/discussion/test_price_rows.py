@@ -60,6 +60,6 @@ def test_a_page_asks_what_a_column_is_and_takes_the_answer(story: Story, client:
     asked = client.post(f"{here}/opinion/price", data=typed)
     assert asked.status_code == 422
     assert 'name="heading" value="每个多少钱"' in asked.text
-    told = {**typed, "heading": "每个多少钱", "column": "unit_price"}
-    assert client.post(f"{here}/opinion/price", data=told).status_code == 303
+    mapped = {**typed, "heading": "每个多少钱", "column": "unit_price"}
+    assert client.post(f"{here}/opinion/price", data=mapped).status_code == 303
     assert "¥17,500.00" in client.get(here).text

@@ -32,9 +32,9 @@ from support.founded import PASSWORD
 pytestmark = pytest.mark.founded
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -161,13 +161,13 @@ def test_the_database_itself_guards_questions(story: Story) -> None:
     question = asked(story, proposal)
     with begin_write() as now:
         actions.answer(story.as_("officer"), question, proposal, "物业", now)
-    for guard, statement in {
+    for trigger, statement in {
         "question_no_update": "UPDATE question SET text = '坏'",
         "question_no_delete": "DELETE FROM question",
         "answer_no_update": "UPDATE answer SET text = '坏'",
         "answer_no_delete": "DELETE FROM answer",
     }.items():
-        with pytest.raises(DatabaseError, match=guard):
+        with pytest.raises(DatabaseError, match=trigger):
             db.session.execute(sa.text(statement))
         db.session.rollback()
 
@@ -194,9 +194,9 @@ def test_the_list_of_what_is_not_answered(story: Story, client: Client) -> None:
 
 def hidden_and_shown_again(story: Story, question: Question) -> None:
     """Hidden now, and restored on appeal a day later or, if that is later, a day after its deadline."""
-    words = db.session.get_one(Contribution, ("question", question.id))
+    contribution = db.session.get_one(Contribution, ("question", question.id))
     with begin_write() as now:
-        report = review_actions.report(story.as_("resident08"), words, "insult", "骂人", now)
+        report = review_actions.report(story.as_("resident08"), contribution, "insult", "骂人", now)
         review = review_queries.by_id(report.review_id)
         review_actions.decide(story.as_("moderator"), review, True, "insult", "骂人。", now)
         review_actions.appeal(story.as_("resident05"), review, "没有骂人。", now)
@@ -214,7 +214,7 @@ def test_a_question_that_was_hidden_has_its_days_anew(story: Story, client: Clie
     assert overdue() == []
     assert page_queries.glance(proposal, story.now).said.answer_due == due
     lines = desk_queries.desk(officer, story.now)
-    assert [one.deadline for one in lines if one.what == desk_queries.ANSWER] == [due]
+    assert [task.deadline for task in lines if task.what == desk_queries.ANSWER] == [due]
     page = client.get("/c/FT-LH/2026/questions").text
     assert (last_minute(due) in page, "天没有答复" in page) == (True, False)
     until(story, due - timedelta(hours=1))

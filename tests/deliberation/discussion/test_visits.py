@@ -36,9 +36,9 @@ pytestmark = pytest.mark.founded
 SOON = timedelta(days=2)
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -187,8 +187,8 @@ def test_the_database_itself_guards_visits(story: Story) -> None:
 
 
 def _kept_out(tried: dict[str, str]) -> None:
-    for statement, guard in tried.items():
-        with pytest.raises(DatabaseError, match=guard):
+    for statement, constraint in tried.items():
+        with pytest.raises(DatabaseError, match=constraint):
             db.session.execute(sa.text(statement))
         db.session.rollback()
 
@@ -244,13 +244,13 @@ def _report(client: Client, visit: SiteVisit, guest: int) -> None:
     _sign_in(client, "worker1")
     here = f"/visits/{visit.token}/report"
     assert client.get(here).status_code == 200
-    words = {"came": str(guest), "others": "街道市政科工作人员", "found": "路灯有三盏不亮。"}
-    bare = client.post(here, data={**words, "photo1": (BytesIO(picture()), "a.jpg"), "alt1": ""})
+    fields = {"came": str(guest), "others": "街道市政科工作人员", "found": "路灯有三盏不亮。"}
+    bare = client.post(here, data={**fields, "photo1": (BytesIO(picture()), "a.jpg"), "alt1": ""})
     assert bare.status_code == 422  # a photo needs its words
     assert "路灯有三盏不亮。" in bare.text
-    whole = {**words, "photo1": (BytesIO(picture()), "a.jpg"), "alt1": "三盏不亮的灯"}
-    assert client.post(here, data=whole).status_code == 303
-    assert client.post(here, data=words).status_code == 409
+    complete = {**fields, "photo1": (BytesIO(picture()), "a.jpg"), "alt1": "三盏不亮的灯"}
+    assert client.post(here, data=complete).status_code == 303
+    assert client.post(here, data=fields).status_code == 409
 
 
 def test_a_visit_may_be_called_off_on_its_page(story: Story, client: Client) -> None:
@@ -265,9 +265,9 @@ def test_a_visit_may_be_called_off_on_its_page(story: Story, client: Client) -> 
     for reason, status, why in (("台风<来了>", 409, rules.IS_CANCELLED.why), ("", 422, "请填写")):
         late = client.post(here, data={"reason": reason})  # from another tab: the page has no form any more
         assert late.status_code == status
-        said = late.text.partition("提交失败")[2]
-        assert why in said
-        assert ("readonly>台风&lt;来了&gt;</textarea>" in said) == bool(reason)
+        error = late.text.partition("提交失败")[2]
+        assert why in error
+        assert ("readonly>台风&lt;来了&gt;</textarea>" in error) == bool(reason)
     shown = client.get(f"/proposals/{proposal.code}/visits").text
     assert "取消的原因" in shown
     assert "暴雨" in shown
@@ -306,8 +306,8 @@ def test_the_report_is_asked_only_of_who_may_still_write_it(story: Story) -> Non
     story.pass_days(3)
 
     def owed() -> list[int]:
-        desks = ("moderator", "resident01", "worker1")
-        return [len(queries.owed_by(story.as_(who), story.now, 9)) for who in desks]
+        logins = ("moderator", "resident01", "worker1")
+        return [len(queries.owed_by(story.as_(who), story.now, 9)) for who in logins]
 
     assert owed() == [1, 1, 2]
     office = sa.select(RoleHolding).filter_by(person_id=story.as_("moderator").id, role="moderator")

@@ -51,10 +51,10 @@ def refused(code: str) -> Iterator[None]:
     assert caught.value.refusal.code == code
 
 
-def done(act_of: Any, *args: Any, **more: Any) -> Any:
+def done(action: Any, *args: Any, **more: Any) -> Any:
     """One act."""
     with begin_write() as now:
-        return act_of(*args, now, **more)
+        return action(*args, now, **more)
 
 
 class Hall:
@@ -220,15 +220,15 @@ def test_those_affected_are_confirmed(hall: Hall) -> None:
     hall.call(chosen="affected", form="hearing", places=1)
     with refused("forum_empty_why"):
         done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "")
-    one = done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "住三号楼")
-    two = done(part_actions.sign_up, hall.as_("resident02"), hall.forum, "路过")
+    first = done(part_actions.sign_up, hall.as_("resident01"), hall.forum, "住三号楼")
+    second = done(part_actions.sign_up, hall.as_("resident02"), hall.forum, "路过")
     with refused("not_allowed"):
-        done(part_actions.confirm, hall.as_("resident03"), hall.forum, one, "take")
-    done(part_actions.confirm, hall.as_("worker1"), hall.forum, one, "take")
+        done(part_actions.confirm, hall.as_("resident03"), hall.forum, first, "take")
+    done(part_actions.confirm, hall.as_("worker1"), hall.forum, first, "take")
     with refused("forum_full"):
-        done(part_actions.confirm, hall.as_("worker1"), hall.forum, two, "take")
-    done(part_actions.confirm, hall.as_("worker1"), hall.forum, two, "decline")
-    assert two.state == "out"
+        done(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "take")
+    done(part_actions.confirm, hall.as_("worker1"), hall.forum, second, "decline")
+    assert second.state == "out"
 
 
 def test_late_feedback_is_disclosed_with_who_owes_it(hall: Hall) -> None:
@@ -278,8 +278,10 @@ def test_it_stands_in_calendars_until_it_is_cancelled(hall: Hall, client) -> Non
 def test_its_page_promises_no_vote_of_the_residents(hall: Hall, client) -> None:
     """The council may resolve the cycle."""
     hall.call()
-    (said,) = (part for part in client.get(f"/forums/{hall.code}").text.split("</p>") if "不作决定" in part)
-    assert "居民投票" not in said
+    (sentence,) = (
+        part for part in client.get(f"/forums/{hall.code}").text.split("</p>") if "不作决定" in part
+    )
+    assert "居民投票" not in sentence
 
 
 def test_its_lot_leaves_the_desks_when_it_is_cancelled(hall: Hall) -> None:
@@ -303,12 +305,12 @@ def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
     with refused("forum_number_past"):
         done(draw_actions.prepare, hall.as_("worker1"), hall.forum, source, hall.clock.now())
     soon = hall.clock.now() + timedelta(hours=1)
-    lot = done(draw_actions.prepare, hall.as_("worker1"), hall.forum, source, soon)
+    draw = done(draw_actions.prepare, hall.as_("worker1"), hall.forum, source, soon)
     cells = queries.cells(hall.forum.id)
     assert min(list(cells.values()).count(c) for c in cells.values()) >= 5
     hall.clock.move_to(soon)
     for login in ("worker1", "moderator"):
-        done(lots.enter_number, hall.as_(login), lot, "52017")
+        done(lots.enter_number, hall.as_(login), draw, "52017")
     tick(hall.app)
     rows = queries.participants(hall.forum.id)
     assert len(rows) == 6
@@ -318,8 +320,8 @@ def test_drawn_by_lot_asked_and_replaced(hall: Hall) -> None:
     asked = next(iter(by_person))
     entry = db.session.query(RollEntry).filter_by(person_id=asked).one().code
     done(part_actions.reply, hall.as_("worker1"), hall.forum, "decline", entry_code=entry)
-    order = [code for code, _ in queries.lot_order(lot.id)]
-    assert queries.lot_codes(lot.id) == order
+    order = [code for code, _ in queries.lot_order(draw.id)]
+    assert queries.lot_codes(draw.id) == order
     limits = draw_rules.quotas(cells, ("age", "sex"), 6)
     kept = [c for c in by_person.values() if c != by_person[asked]]
     expected = draw_rules.replacement(order, cells, ("age", "sex"), limits, kept, by_person.values())
@@ -360,7 +362,7 @@ ANNOUNCED = {
 def test_the_pages(hall: Hall) -> None:
     browsers: dict[str, Any] = {}
 
-    def of(login: str) -> Any:
+    def browser_for(login: str) -> Any:
         if login not in browsers:
             browsers[login] = hall.app.test_client()
             if login:
@@ -369,13 +371,13 @@ def test_the_pages(hall: Hall) -> None:
 
     def get(login: str, path: str, status: int = 200) -> str:
         with counted() as seen:
-            answer = of(login).get(path)
+            answer = browser_for(login).get(path)
         assert answer.status_code == status, (path, answer.status_code)
         assert len(seen) <= (SIGNED_IN if login else SIGNED_OUT), (path, seen)
         return str(answer.get_data(as_text=True)) if answer.mimetype == "text/html" else ""
 
     def post(login: str, path: str, status: int = 303, /, **data: Any) -> str:
-        answer = of(login).post(path, data=data)
+        answer = browser_for(login).post(path, data=data)
         assert answer.status_code == status, (path, answer.status_code, answer.get_data(as_text=True)[-3000:])
         return str(answer.get_data(as_text=True))
 

@@ -40,14 +40,14 @@ if TYPE_CHECKING:
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def done(act_of: Any, *args: Any) -> Any:
+def done(action: Any, *args: Any) -> Any:
     with begin_write() as now:
-        return act_of(*args, now)
+        return action(*args, now)
 
 
-def refused(code: str, act_of: Any, *args: Any) -> None:
+def refused(code: str, action: Any, *args: Any) -> None:
     with pytest.raises(Refused) as caught:
-        done(act_of, *args)
+        done(action, *args)
     assert caught.value.refusal.code == code
 
 
@@ -147,7 +147,9 @@ def test_an_author_who_was_asked_to_come_hears_that_it_is_called_off(story: Stor
     code = called(story, story.deliberating(), "talk")
     done(actions.cancel, story.as_("worker1"), again(code), "台风")
     assert "谈您的提案的协商会取消：台风" in Person(story.app, "resident01").open("/letters").text
-    assert [one.weight for one in db.session.query(Letter).filter_by(url=f"/forums/{code}")] == [DEADLINE] * 2
+    assert [
+        notification.weight for notification in db.session.query(Letter).filter_by(url=f"/forums/{code}")
+    ] == [DEADLINE] * 2
 
 
 @pytest.mark.parametrize("confirmed", [True, False])

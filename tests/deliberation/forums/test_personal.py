@@ -37,8 +37,8 @@ def held(hall: Hall, **more) -> None:
 
 
 def withhold(hall: Hall, kind: str, *texts: str) -> str:
-    (one,) = (e for e in notices.entries_of(hall.forum.ref) if e.kind == kind)
-    entry, log = redaction_queries.entry("QH", one.index)
+    (logged,) = (e for e in notices.entries_of(hall.forum.ref) if e.kind == kind)
+    entry, log = redaction_queries.entry("QH", logged.index)
     content = redaction_queries.content(entry.log_id, entry.index)
     names = [name for name, part in content.items() if part.body and part.body.decode() in texts]
     row = done(redactions.request, hall.as_("officer"), entry, log, names, "personal", "第四十七条")
@@ -75,8 +75,8 @@ def test_what_was_withheld_leaves_the_page_and_is_not_told_again(hall: Hall, pag
     done(feedback_actions.feedback, hall.as_("committee"), hall.forum, answers)
     code = withhold(hall, "forum.feedback", "老张下周住院。")
     shown = pages.sees("", AT)
-    assert [one for one in gone if one in shown + pages.sees("", "/disclosures/QH/batch/0.jsonl")] == []
-    assert all(one in shown for one in ("林主持", "物业公司", "管电梯的", "先清三号楼。", "本月清完。"))
+    assert [text for text in gone if text in shown + pages.sees("", "/disclosures/QH/batch/0.jsonl")] == []
+    assert all(text in shown for text in ("林主持", "物业公司", "管电梯的", "先清三号楼。", "本月清完。"))
     pages.sends("resident01", f"/redactions/{code}/appeal", text="应当公开。")
     pages.sends("officer2", f"/redactions/{code}/decide", upheld="yes")
     assert "老张下周住院。" in pages.sees("", AT)

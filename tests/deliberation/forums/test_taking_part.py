@@ -66,8 +66,8 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
     call(founded, "lot")
     worker, chair = Person(inside, "worker1"), Person(inside, "moderator")
     late = worker.press(RUN, "公开签号，约定号码", 422, source="当众掷骰子", due_at="2026-04-01T09:00")
-    lot = worker.press(late, "公开签号，约定号码", due_at="2026-03-02T09:10")
-    assert "当众掷骰子" in lot.text
+    draw_page = worker.press(late, "公开签号，约定号码", due_at="2026-03-02T09:10")
+    assert "当众掷骰子" in draw_page.text
     assert "forum.population" in kinds()
     clock.forward(timedelta(minutes=10))
     for login in ("worker1", "moderator"):
@@ -83,7 +83,9 @@ def test_drawn_and_answering_at_the_counter(inside: Flask, clock: ManualClock, f
     clock.forward(timedelta(days=3))
     with counted() as asked:
         tick(inside)
-    assert not any("row_number() OVER (ORDER BY forum_participant" in one for one in asked), "the page's list"
+    assert not any("row_number() OVER (ORDER BY forum_participant" in statement for statement in asked), (
+        "the page's list"
+    )
     db.session.rollback()
     assert states()[:8] == ["out"] * 8
     assert kinds().count("forum.replaced") == 8
@@ -102,13 +104,15 @@ def test_the_whole_lot_is_read_before_the_act_that_replaces(
             lots.enter_number(founded.actor(login, now), queries.page(CODE).lot, "52017", now)
     with counted() as asked:
         Visits(inside, clock).sends("contractor1", f"{HERE}/reply", 404, choice="decline")
-    assert not any("FROM forum_cell" in one for one in asked), "not for whoever has no place to give up"
+    assert not any("FROM forum_cell" in statement for statement in asked), (
+        "not for whoever has no place to give up"
+    )
     with counted() as asked:
         worker.press(RUN, "本人答复不参加")
         clock.forward(timedelta(days=3))
         tick(inside)
     steps = ["FROM forum_cell", "ORDER BY lot_place.rank", "UPDATE forum_participant"]
-    assert [step for one in asked for step in steps if step in one] == steps * 7
+    assert [step for statement in asked for step in steps if step in statement] == steps * 7
 
 
 def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> None:
@@ -129,9 +133,11 @@ def test_confirmed_leaving_and_called_off(inside: Flask, founded: Founded) -> No
     empty = chair.press(RUN, "取消，并通知参加的人", 422)
     assert unfolded(empty, "取消协商会")
     assert "取消了。原因：台风" in chair.press(empty, "取消，并通知参加的人", reason="台风").text
-    assert ["台风" in one.open("/letters").text for one in (stays, leaves)] == [True, False]
+    assert ["台风" in person.open("/letters").text for person in (stays, leaves)] == [True, False]
     assert kinds()[-1] == "forum.cancelled"
-    assert {one.weight for one in db.session.query(Letter).filter_by(url=HERE)} == {DEADLINE}
+    assert {notification.weight for notification in db.session.query(Letter).filter_by(url=HERE)} == {
+        DEADLINE
+    }
     assert db.session.query(ContentPart).filter_by(name="said-1", body="台风".encode()).count() == 1
 
 
@@ -166,7 +172,7 @@ def test_nobody_is_offered_a_place_that_is_not_there(
     with begin_write() as now:
         forum, worker = queries.forum(CODE), founded.actor("worker1", now)
         people_ = [founded.actor(f"resident0{n}", now) for n in range(1, 8)]
-        rows = [part_actions.sign_up(one, forum, "住在楼上", now) for one in people_]
+        rows = [part_actions.sign_up(person, forum, "住在楼上", now) for person in people_]
         for row in rows[:6]:
             part_actions.confirm(worker, forum, row, "take", now)
     visits = Visits(inside, clock)
@@ -211,10 +217,10 @@ def test_only_a_worker_gives_up_the_place_of_another(
 ) -> None:
     call(founded, "open")
     Person(inside, "resident01").press(HERE, "报名")
-    [one], visits = queries.participants(queries.forum(CODE).id), Visits(inside, clock)
+    [participant], visits = queries.participants(queries.forum(CODE).id), Visits(inside, clock)
     for who in ("resident02", "moderator"):
-        visits.sends(who, f"{HERE}/reply", 403, choice="decline", participant=one.row.id)
-    visits.sends("worker1", f"{HERE}/reply", 404, choice="decline", participant=one.row.id + 1)
+        visits.sends(who, f"{HERE}/reply", 403, choice="decline", participant=participant.row.id)
+    visits.sends("worker1", f"{HERE}/reply", 404, choice="decline", participant=participant.row.id + 1)
     assert states() == ["taking_part"]
 
 
@@ -283,5 +289,5 @@ def test_nobody_waits_to_be_confirmed_once_it_is_over(
     with begin_write() as now:
         actions.hold(founded.actor("moderator", now), queries.forum(CODE), now)
     for page in (HERE, RUN):
-        said = chair.open(page).text
-        assert (said.count("等待确认"), said.count("没有确认")) == (0, 5)
+        text = chair.open(page).text
+        assert (text.count("等待确认"), text.count("没有确认")) == (0, 5)

@@ -88,10 +88,10 @@ class Talk:
         """`people` residents answer everything: the first `first` as the one camp, the others as the other."""
         for n in range(1, people + 1):
             camp = 0 if n <= first else 1
-            told = {f"s{number}": said[camp] for number, said in CAMPS.items()}
+            answers = {f"s{number}": by_camp[camp] for number, by_camp in CAMPS.items()}
             if n % 5 == 0:
-                told["s8"] = "disagree"  # nobody is quite like the others
-            self.answer(f"resident{n:02d}", **told)
+                answers["s8"] = "disagree"  # nobody is quite like the others
+            self.answer(f"resident{n:02d}", **answers)
 
     def pass_time(self, **by: float) -> None:
         """Let time go by; the clock does its work."""

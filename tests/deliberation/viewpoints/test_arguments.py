@@ -30,9 +30,9 @@ from support.leafing import leafed
 pytestmark = pytest.mark.founded
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -41,18 +41,18 @@ def test_who_writes_what_and_when(story: Story) -> None:
     me = story.as_("resident05")
     refused("not_deliberating", lambda now: argument_actions.write(me, early, "for", "好", now))
     story.pass_until(early, "deliberating")
-    p = proposals.by_id(early.id)
+    proposal = proposals.by_id(early.id)
     write = argument_actions.write
-    refused("not_on_roll", lambda now: write(story.as_("neighbour01"), p, "for", "好", now))
-    refused("not_listed", lambda now: write(story.as_("worker1"), p, "for", "好", now))
-    refused("unknown_side", lambda now: write(me, p, "maybe", "好", now))
-    refused("empty_text", lambda now: write(me, p, "for", " ", now))
-    refused("text_too_long", lambda now: write(me, p, "for", "好" * 141, now))
+    refused("not_on_roll", lambda now: write(story.as_("neighbour01"), proposal, "for", "好", now))
+    refused("not_listed", lambda now: write(story.as_("worker1"), proposal, "for", "好", now))
+    refused("unknown_side", lambda now: write(me, proposal, "maybe", "好", now))
+    refused("empty_text", lambda now: write(me, proposal, "for", " ", now))
+    refused("text_too_long", lambda now: write(me, proposal, "for", "好" * 141, now))
     for n in range(rules.OWN_ARGUMENTS):
         with begin_write() as now:
-            write(me, p, "for", f"理由{n}", now)
-    refused("enough_said", lambda now: write(me, p, "against", "再来", now))
-    refused("said_already", lambda now: write(story.as_("resident06"), p, "against", "理由0", now))
+            write(me, proposal, "for", f"理由{n}", now)
+    refused("enough_said", lambda now: write(me, proposal, "against", "再来", now))
+    refused("said_already", lambda now: write(story.as_("resident06"), proposal, "against", "理由0", now))
     with pytest.raises(DatabaseError, match="argument_no_update"):
         db.session.execute(sa.text("UPDATE argument SET text = '改'"))
     db.session.rollback()
@@ -75,33 +75,39 @@ def test_a_pause_ends_no_sentence_and_a_question_stays_one(said: str, passage: s
 
 
 def test_a_comment_becomes_an_argument_in_its_own_words(story: Story) -> None:
-    p = story.deliberating()
+    proposal = story.deliberating()
     author, other = story.as_("resident05"), story.as_("resident06")
     with begin_write() as now:
-        comment = comment_actions.comment(author, p, "against", "太贵了。而且楼道窄，搬东西更难。", now)
+        comment = comment_actions.comment(
+            author, proposal, "against", "太贵了。而且楼道窄，搬东西更难。", now
+        )
     pick = argument_actions.pick
-    refused("not_yours", lambda now: pick(other, p, comment, "against", "太贵了。", now))
-    refused("not_in_comment", lambda now: pick(author, p, comment, "against", "太贵。", now))
-    for side, words in (("for", "太贵了。"), ("against", "楼道窄，搬东西更难。"), ("against", "而且楼道窄")):
+    refused("not_yours", lambda now: pick(other, proposal, comment, "against", "太贵了。", now))
+    refused("not_in_comment", lambda now: pick(author, proposal, comment, "against", "太贵。", now))
+    for side, passage in (
+        ("for", "太贵了。"),
+        ("against", "楼道窄，搬东西更难。"),
+        ("against", "而且楼道窄"),
+    ):
         refused(
             "passage_not_whole",
-            lambda now, s=side, w=words: pick(story.as_("moderator"), p, comment, s, w, now),
+            lambda now, s=side, w=passage: pick(story.as_("moderator"), proposal, comment, s, w, now),
         )
     with begin_write() as now:
-        row = pick(story.as_("moderator"), p, comment, "against", "而且楼道窄，搬东西更难。", now)
+        row = pick(story.as_("moderator"), proposal, comment, "against", "而且楼道窄，搬东西更难。", now)
     assert (row.author_id, row.picked_by) == (author.id, story.as_("moderator").id)
-    assert argument_queries.pickable(p.id, None) == []
-    told = conduct_hooks.get_contributions("argument", [row.id])[row.id]
-    assert told.author_id == author.id
+    assert argument_queries.pickable(proposal.id, None) == []
+    contribution = conduct_hooks.get_contributions("argument", [row.id])[row.id]
+    assert contribution.author_id == author.id
 
 
 @pytest.mark.each_database
 def test_the_moderator_can_take_the_first_of_many_comments(story: Story) -> None:
-    p, browser = story.deliberating(), Visits(story.app, story.clock).browser("moderator")
+    proposal, browser = story.deliberating(), Visits(story.app, story.clock).browser("moderator")
     for n in range(31):
         with begin_write() as now:
-            comment_actions.comment(story.as_(f"resident{10 + n % 8}"), p, "for", f"第{n}条评论", now)
-    at, row = f"/proposals/{p.code}/arguments", r"<li><p>第(\d+)条评论"
+            comment_actions.comment(story.as_(f"resident{10 + n % 8}"), proposal, "for", f"第{n}条评论", now)
+    at, row = f"/proposals/{proposal.code}/arguments", r"<li><p>第(\d+)条评论"
     assert [int(n) for page in leafed(browser, at, row) for n in page] == list(range(31))[::-1]
     assert browser.get(f"{at}?after=%00").status_code < 500
 
@@ -110,38 +116,40 @@ def test_the_moderator_can_take_the_first_of_many_comments(story: Story) -> None
 @pytest.mark.database_specific
 def test_marks_and_the_order_they_make(story: Story) -> None:
     """Twelve for the proposal lift their own argument; what both sides find right stands above it."""
-    p = story.deliberating()
+    proposal = story.deliberating()
     for n, stance in ((10, "for"), (11, "for"), (12, "for"), (13, "for"), (20, "against"), (21, "against")):
         with begin_write() as now:
-            comment_actions.comment(story.as_(f"resident{n}"), p, stance, "说", now)
+            comment_actions.comment(story.as_(f"resident{n}"), proposal, stance, "说", now)
     for who, text in (("resident05", "一方爱听"), ("resident06", "两方都认")):
         with begin_write() as now:
-            argument_actions.write(story.as_(who), p, "for", text, now)
+            argument_actions.write(story.as_(who), proposal, "for", text, now)
     marking = argument_actions.mark
-    refused("own_argument", lambda now: marking(story.as_("resident05"), p, 1, True, now))
-    refused("no_argument", lambda now: marking(story.as_("resident10"), p, 9, True, now))
-    refused("not_on_roll", lambda now: marking(story.as_("neighbour01"), p, 1, True, now))
+    refused("own_argument", lambda now: marking(story.as_("resident05"), proposal, 1, True, now))
+    refused("no_argument", lambda now: marking(story.as_("resident10"), proposal, 9, True, now))
+    refused("not_on_roll", lambda now: marking(story.as_("neighbour01"), proposal, 1, True, now))
     for n in (10, 11, 12, 13):
         with begin_write() as now:
-            marking(story.as_(f"resident{n}"), p, 1, True, now)
+            marking(story.as_(f"resident{n}"), proposal, 1, True, now)
     for n in (20, 21):
         with begin_write() as now:
-            marking(story.as_(f"resident{n}"), p, 1, False, now)
+            marking(story.as_(f"resident{n}"), proposal, 1, False, now)
     for n in (10, 20, 21):
         with begin_write() as now:
-            marking(story.as_(f"resident{n}"), p, 2, True, now)
-    rows = argument_queries.ranked([p.id])
+            marking(story.as_(f"resident{n}"), proposal, 2, True, now)
+    rows = argument_queries.ranked([proposal.id])
     assert [row.argument.text for row in rows] == ["两方都认", "一方爱听"]
     assert [(r.rank.agree, r.rank.disagree, r.rank.basis) for r in rows] == [
         (3, 0, "stance"),
         (4, 2, "stance"),
     ]
     with begin_write() as now:
-        marking(story.as_("resident10"), p, 2, False, now)  # changed, not added
-    assert argument_queries.ranked([p.id])[0].rank.agree == 2
-    told = db.session.scalars(sa.select(JournalEntry).where(JournalEntry.act == "argument.mark")).all()
-    assert len(told) == 9
-    assert {row.facts for row in told} == {"{}"}  # that somebody marked; not what
+        marking(story.as_("resident10"), proposal, 2, False, now)  # changed, not added
+    assert argument_queries.ranked([proposal.id])[0].rank.agree == 2
+    audit_entries = db.session.scalars(
+        sa.select(JournalEntry).where(JournalEntry.act == "argument.mark")
+    ).all()
+    assert len(audit_entries) == 9
+    assert {row.facts for row in audit_entries} == {"{}"}  # that somebody marked; not what
     assert not [found for check in checks.CHECKS for found in check()]
     with pytest.raises(DatabaseError, match="argument_mark_listed"):
         db.session.execute(
@@ -154,31 +162,31 @@ def test_marks_and_the_order_they_make(story: Story) -> None:
 
 
 def test_the_card_is_balanced_and_stands_in_d2(story: Story) -> None:
-    p = story.deliberating()
+    proposal = story.deliberating()
     for n in range(5):
         with begin_write() as now:
-            argument_actions.write(story.as_(f"resident{10 + n}"), p, "for", f"赞成{n}", now)
+            argument_actions.write(story.as_(f"resident{10 + n}"), proposal, "for", f"赞成{n}", now)
     with begin_write() as now:
-        argument_actions.write(story.as_("resident20"), p, "against", "反对0", now)
-    sides = argument_queries.card(argument_queries.ranked([p.id]))
+        argument_actions.write(story.as_("resident20"), proposal, "against", "反对0", now)
+    sides = argument_queries.card(argument_queries.ranked([proposal.id]))
     assert [(s.code, len(s.shown), len(s.folded)) for s in sides] == [("for", 1, 4), ("against", 1, 0)]
-    facts = proposal_hooks.get_deliberation_facts([p.id])[p.id]["card"]
+    facts = proposal_hooks.get_deliberation_facts([proposal.id])[proposal.id]["card"]
     assert (facts["more_for"], facts["more_against"]) == (4, 0)
     assert facts["reasons_against"][0] == {
         "text": "反对0",
-        "author": argument_queries.ranked([p.id])[-1].name,
+        "author": argument_queries.ranked([proposal.id])[-1].name,
         "agree": None,
         "disagree": None,
     }
 
 
 def test_d2_holds_the_card(story: Story) -> None:
-    p = story.deliberating()
+    proposal = story.deliberating()
     with begin_write() as now:
-        argument_actions.write(story.as_("resident10"), p, "for", "老人要坐。", now)
+        argument_actions.write(story.as_("resident10"), proposal, "for", "老人要坐。", now)
     with begin_write() as now:
-        conditions.opine(story.as_("officer"), p, p.estimate, now)
-    story.advance(p)
+        conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
+    story.advance(proposal)
     entry = db.session.scalars(sa.select(LogEntry).where(LogEntry.kind == "notice.D2")).one()
     query = sa.select(ContentPart.name, ContentPart.body).where(ContentPart.index == entry.index)
     parts = {row[0]: row[1] for row in db.session.execute(query)}
@@ -188,13 +196,13 @@ def test_d2_holds_the_card(story: Story) -> None:
 
 
 def test_what_the_convener_takes_uses_up_nobodys_own_arguments(story: Story) -> None:
-    p, author = story.deliberating(), story.as_("resident05")
+    proposal, author = story.deliberating(), story.as_("resident05")
     with begin_write() as now:
         for n in range(rules.OWN_ARGUMENTS):
-            comment = comment_actions.comment(author, p, "against", f"评论{n}。", now)
-            argument_actions.pick(story.as_("moderator"), p, comment, "against", f"评论{n}。", now)
+            comment = comment_actions.comment(author, proposal, "against", f"评论{n}。", now)
+            argument_actions.pick(story.as_("moderator"), proposal, comment, "against", f"评论{n}。", now)
     story.pass_days(1)
     with begin_write() as now:
         for n in range(rules.OWN_ARGUMENTS):
-            argument_actions.write(author, p, "against", f"理由{n}", now)
-    refused("enough_said", lambda now: argument_actions.write(author, p, "against", "再来", now))
+            argument_actions.write(author, proposal, "against", f"理由{n}", now)
+    refused("enough_said", lambda now: argument_actions.write(author, proposal, "against", "再来", now))

@@ -46,9 +46,9 @@ from support.statements import counted
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def refused(code: str, do: Callable[[datetime], object]) -> None:
+def refused(code: str, action: Callable[[datetime], object]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -63,12 +63,12 @@ def test_who_opens_one_and_how(talk: Talk) -> None:
     place = talk.founded.place()
 
     def opened(by="worker1", question="问？", days=5.0, seeds=SEEDS, start=0.0):  # type: ignore[no-untyped-def]
-        def do(now: datetime) -> object:
+        def open_survey(now: datetime) -> object:
             begins = now + timedelta(days=start)
             period = (begins, begins + timedelta(days=days))
             return actions.open_conversation(talk.as_(by), place, question, "", period, seeds, now)
 
-        return do
+        return open_survey
 
     refused("not_allowed", opened(by="resident01"))
     refused("not_allowed", opened(by="worker9"))
@@ -104,9 +104,11 @@ def test_who_answers_and_what(talk: Talk) -> None:
     first = deliberation.statement(talk.row.id, 1)
     assert (first.agree, first.disagree, first.passed) == (0, 1, 0)
     assert (talk.row.participants, talk.row.answers, count(Stance)) == (1, 3, 2)
-    told = db.session.scalars(sa.select(JournalEntry).where(JournalEntry.act == "conversation.answer")).all()
-    assert len(told) == 1  # that one takes part; not what, nor how often
-    assert told[0].facts == "{}"
+    audit_entries = db.session.scalars(
+        sa.select(JournalEntry).where(JournalEntry.act == "conversation.answer")
+    ).all()
+    assert len(audit_entries) == 1  # that one takes part; not what, nor how often
+    assert audit_entries[0].facts == "{}"
     talk.pass_time(days=11)
     refused("conversation_not_open", lambda now: actions.answer(me, talk.row, 1, "agree", now))
 
@@ -128,12 +130,12 @@ def test_at_the_counter(talk: Talk) -> None:
     refused("not_listed", lambda now: actions.say(talk.as_("resident02"), talk.row, "我", now, entry=entry))
     with begin_write() as now:
         actions.answer_for(worker, talk.row, entry, {1: "agree", 3: "pass"}, now)
-        said = actions.say(worker, talk.row, "先把坏了的灯修好。", now, entry=entry)
-    told = db.session.scalars(
+        statement = actions.say(worker, talk.row, "先把坏了的灯修好。", now, entry=entry)
+    audit_entries = db.session.scalars(
         sa.select(JournalEntry).where(JournalEntry.act.in_(("conversation.answer", "conversation.say")))
     ).all()
-    assert {row.on_behalf_of for row in told} == {entry.person_id}
-    assert said.author_id == entry.person_id
+    assert {row.on_behalf_of for row in audit_entries} == {entry.person_id}
+    assert statement.author_id == entry.person_id
     assert queries.mine(talk.row.id, entry.id).answered == {
         deliberation.statement(talk.row.id, n).id for n in (1, 3)
     }
@@ -155,7 +157,10 @@ def test_many_answers_at_once_are_counted_by_a_few_statements(talk: Talk) -> Non
         with begin_write() as now, counted() as statements:
             actions.answer_for(worker, talk.row, entry, answers, now)
         asked.append(len(statements))
-    counts = [(one.agree, one.disagree, one.passed) for one in queries.statements(talk.row.id)]
+    counts = [
+        (statement.agree, statement.disagree, statement.passed)
+        for statement in queries.statements(talk.row.id)
+    ]
     assert counts == [(1, 0, 0)] * 2 + [(0, 0, 1)] * 4 + [(0, 0, 0)] * (len(SEEDS) - 6)
     assert (talk.row.answers, db.session.get_one(Participant, (talk.row.id, entry.id)).answers) == (8, 6)
     assert asked[2] == asked[1]
@@ -230,7 +235,7 @@ def test_the_last_result_has_five_people_more_than_any_before_it(talk: Talk) -> 
     talk.answer("resident26", s1="agree")
     talk.pass_time(days=11)
     last = queries.sheet(talk.code).read
-    assert [one.participants for one in (before, last) if one] == [20, 26]
+    assert [result.participants for result in (before, last) if result] == [20, 26]
     assert not [found for check in checks.CHECKS for found in check()]
 
 
@@ -247,7 +252,7 @@ def test_the_clock_finds_groups_when_enough_take_part_and_answers_changed(talk: 
     assert mine.cluster == 0
     ids = [talk.as_(f"resident{n:02d}").id for n in (1, 2, 20)]
     groups = group_queries.people_in(talk.founded.place().id, ids)
-    assert [groups[one] for one in ids] == [1, 1, 0]
+    assert [groups[person_id] for person_id in ids] == [1, 1, 0]
     version = queries.sheet(talk.code).result.version  # type: ignore[union-attr]
     assert version == talk.row.answers
     talk.answer("resident01", s1="pass")
@@ -385,31 +390,31 @@ ELSEWHERE = "e.person_id = (SELECT person_id FROM account WHERE login = 'neighbo
 def test_the_database_refuses_in_plain_sql(talk: Talk) -> None:
     talk.answer("resident01", s1="agree")
 
-    def no(match: str, statement: str) -> None:
+    def assert_rejected(match: str, statement: str) -> None:
         with pytest.raises(DatabaseError, match=match):
             db.session.execute(sa.text(statement))
         db.session.rollback()
 
-    no("stance_taken", STANCE + ONE.format(value=1) + ELSEWHERE)
-    no("ck_stance_value", STANCE + ONE.format(value=2) + HERE)
-    no("stance_moved", "UPDATE stance SET entry_id = entry_id + 1")
-    no("stance_cut", "DELETE FROM stance")
-    no("participant_cut", "DELETE FROM participant")
-    no("statement_fixed", "UPDATE statement SET text = 'x'")
-    no("statement_no_delete", "DELETE FROM statement")
-    no("conversation_fixed", "UPDATE conversation SET closes_at = opens_at")
-    no("conversation_steps|conversation_no_delete", "DELETE FROM conversation")
-    no(
+    assert_rejected("stance_taken", STANCE + ONE.format(value=1) + ELSEWHERE)
+    assert_rejected("ck_stance_value", STANCE + ONE.format(value=2) + HERE)
+    assert_rejected("stance_moved", "UPDATE stance SET entry_id = entry_id + 1")
+    assert_rejected("stance_cut", "DELETE FROM stance")
+    assert_rejected("participant_cut", "DELETE FROM participant")
+    assert_rejected("statement_fixed", "UPDATE statement SET text = 'x'")
+    assert_rejected("statement_no_delete", "DELETE FROM statement")
+    assert_rejected("conversation_fixed", "UPDATE conversation SET closes_at = opens_at")
+    assert_rejected("conversation_steps|conversation_no_delete", "DELETE FROM conversation")
+    assert_rejected(
         "stance_kept_closed",
         "INSERT INTO stance_kept (key, statement_id, conversation_id, value) SELECT "
         + ("X'00'" if db.engine.dialect.name == "sqlite" else "'\\x00'::bytea")
         + ", statement_id, conversation_id, value FROM stance",
     )
     talk.pass_time(days=11)
-    no("stance_taken", STANCE + ONE.format(value=1) + HERE)
-    no("stance_kept_no_update", "UPDATE stance_kept SET value = 0")
-    no("stance_kept_no_delete", "DELETE FROM stance_kept")
-    no("opinion_result_closed", "UPDATE opinion_result SET version = 9")
+    assert_rejected("stance_taken", STANCE + ONE.format(value=1) + HERE)
+    assert_rejected("stance_kept_no_update", "UPDATE stance_kept SET value = 0")
+    assert_rejected("stance_kept_no_delete", "DELETE FROM stance_kept")
+    assert_rejected("opinion_result_closed", "UPDATE opinion_result SET version = 9")
 
 
 def test_an_answer_twice_at_once_is_one_row(talk: Talk) -> None:
@@ -426,10 +431,10 @@ def test_an_answer_twice_at_once_is_one_row(talk: Talk) -> None:
             errors.append(error)
 
     both = [Thread(target=press, args=(value,)) for value in ("agree", "disagree")]
-    for one in both:
-        one.start()
-    for one in both:
-        one.join()
+    for thread in both:
+        thread.start()
+    for thread in both:
+        thread.join()
     db.session.rollback()
     db.session.expire_all()
     assert not errors

@@ -32,15 +32,15 @@ def people(n: int, statements: int, camps: int, density: float, seed: int = 7) -
     camp = r.choice(camps, n, p=sizes / sizes.sum())
     leaning = r.beta(0.6, 0.6, (camps, statements))[camp]
     drawn = r.random((n, statements))
-    said = np.where(drawn < 0.12, PASS, np.where(drawn < 0.12 + 0.88 * leaning, AGREE, DISAGREE))
+    answers = np.where(drawn < 0.12, PASS, np.where(drawn < 0.12 + 0.88 * leaning, AGREE, DISAGREE))
     diligence = r.beta(3 * density, 3 * (1 - density), n)
     late = np.linspace(1.4, 0.6, statements)
-    return np.where(r.random((n, statements)) < diligence[:, None] * late, said, MISSING).astype(np.int8)
+    return np.where(r.random((n, statements)) < diligence[:, None] * late, answers, MISSING).astype(np.int8)
 
 
-def same_groups(one, other) -> bool:
+def same_groups(first, other) -> bool:
     """The same people together, whatever the groups are called."""
-    return len(set(zip(one, other, strict=True))) == len(set(one)) == len(set(other))
+    return len(set(zip(first, other, strict=True))) == len(set(first)) == len(set(other))
 
 
 def reference(matrix: Matrix) -> tuple[np.ndarray, np.ndarray, dict[int, float]]:
@@ -58,7 +58,7 @@ def reference(matrix: Matrix) -> tuple[np.ndarray, np.ndarray, dict[int, float]]
     labels = {
         k: KMeans(k, n_init=60, tol=0, max_iter=1000, random_state=1).fit_predict(points) for k in range(2, 6)
     }
-    scores = {k: float(silhouette_score(points, one)) for k, one in labels.items()}
+    scores = {k: float(silhouette_score(points, assignment)) for k, assignment in labels.items()}
     return enough, labels[max(scores, key=lambda k: scores[k])], scores
 
 
@@ -85,9 +85,9 @@ def test_equal_to_the_reference(n: int, statements: int, camps: int, density: fl
 @settings(max_examples=60)
 def test_the_order_people_come_in_changes_nothing(seed: int, matrix: Matrix) -> None:
     order = np.random.default_rng(seed).permutation(len(matrix))
-    one, other = grouping.find(matrix), grouping.find(matrix[order])
-    assert (one.of[order] == other.of).all()
-    assert one.sizes == other.sizes
+    original, shuffled = grouping.find(matrix), grouping.find(matrix[order])
+    assert (original.of[order] == shuffled.of).all()
+    assert original.sizes == shuffled.sizes
 
 
 @given(

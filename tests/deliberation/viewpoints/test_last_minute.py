@@ -54,8 +54,12 @@ def test_a_statement_hidden_meanwhile_is_not(talk: Talk) -> None:
 
     def hides() -> None:
         with begin_write() as now:
-            words = db.session.get_one(Contribution, ("statement", queries.ids_of(talk.row.id, [1])[1]))
-            report = review_actions.report(talk.as_("resident07"), words, "personal", "写了别人的事", now)
+            contribution = db.session.get_one(
+                Contribution, ("statement", queries.ids_of(talk.row.id, [1])[1])
+            )
+            report = review_actions.report(
+                talk.as_("resident07"), contribution, "personal", "写了别人的事", now
+            )
             review = db.session.get_one(WordsReview, report.review_id)
             review_actions.decide(talk.as_("affairs"), review, True, "personal", "涉及个人信息", now)
 

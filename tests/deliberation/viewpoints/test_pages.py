@@ -117,8 +117,8 @@ def test_hidden_until_twenty_are_counted_then_shown_and_nobody_is_seen(talk: Tal
     for login in ("resident01", "resident20", "moderator", "admin", "worker1", "auditor"):
         sign_in(client, login)
         page = client.get(here).text
-        told = re.search(r"您的回答和(.组)最接近", page)
-        mine[login] = told[1] if told else ""
+        match = re.search(r"您的回答和(.组)最接近", page)
+        mine[login] = match[1] if match else ""
         assert "resident" not in page.split("<main")[1].replace("/help/residents", "")
     assert mine == {
         "resident01": "乙组", "resident20": "甲组", "moderator": "", "admin": "", "worker1": "", "auditor": "",
@@ -236,8 +236,10 @@ def test_an_answer_to_a_hidden_statement_is_not_among_those_counted_as_given(
 ) -> None:
     talk.answer("resident01", s1="agree", s2="agree")
     with begin_write() as now:
-        words = db.session.get_one(Contribution, ("statement", deliberation.statement(talk.row.id, 2).id))
-        report = review_actions.report(talk.as_("resident08"), words, "advertising", "广告", now)
+        contribution = db.session.get_one(
+            Contribution, ("statement", deliberation.statement(talk.row.id, 2).id)
+        )
+        report = review_actions.report(talk.as_("resident08"), contribution, "advertising", "广告", now)
         review = review_queries.by_id(report.review_id)
         review_actions.decide(talk.as_("affairs"), review, True, "advertising", "是广告。", now)
     sign_in(client, "resident01")
@@ -257,9 +259,9 @@ def test_skipping_always_leads_to_another_statement(talk: Talk) -> None:
 def test_who_opened_it_is_promised_no_result_where_too_few_took_part(talk: Talk) -> None:
     talk.answer("resident01", s1="agree")
     talk.pass_time(days=10)
-    letters = Person(talk.app, "moderator").open("/letters").text
-    assert "不公开统计" in letters
-    assert "可以看结果了" not in letters
+    inbox = Person(talk.app, "moderator").open("/letters").text
+    assert "不公开统计" in inbox
+    assert "可以看结果了" not in inbox
 
 
 def test_the_list_names_the_same_last_day_after_the_end(talk: Talk, client: Client) -> None:

@@ -26,7 +26,7 @@ def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) 
     talk.pass_time(days=11)
     page = client.get(f"/conversations/{talk.code}").text
     assert "答得够多的人不到 5 位" in page
-    assert not [words for words in ("多数都同意", "正在统计") if words in page]
+    assert not [text for text in ("多数都同意", "正在统计") if text in page]
     found = queries.sheet(talk.code).read
     assert found is not None
     assert results.published(found)["sizes"] == []
@@ -35,8 +35,8 @@ def test_one_who_answered_everything_is_no_majority(talk: Talk, client: Client) 
 def test_what_few_have_answered_neither_joins_nor_parts_the_groups(talk: Talk, client: Client) -> None:
     talk.two_camps(31)
     with begin_write() as now:
-        for words in ("楼道要装摄像头。", "楼道要装喷淋。"):
-            actions.say(talk.as_("resident02"), talk.row, words, now)
+        for text in ("楼道要装摄像头。", "楼道要装喷淋。"):
+            actions.say(talk.as_("resident02"), talk.row, text, now)
     talk.answer("resident01", s9="agree", s10="agree")
     talk.answer("resident20", s9="agree", s10="disagree")
     talk.pass_time(minutes=1)
@@ -50,7 +50,7 @@ def test_a_hidden_statement_leaves_no_verdict_behind(talk: Talk, client: Client)
     here, visits = f"/conversations/{talk.code}", Objecting(talk)
     for report in re.findall(r"/words/[^/]+/report", Person(talk.app, "resident03").open(here).html)[:2]:
         visits.sends("resident03", report, ground="insult", text="这是骂人。")
-    for review in [f"/words/reviews/{one.token}" for one in db.session.query(WordsReview)]:
+    for review in [f"/words/reviews/{row.token}" for row in db.session.query(WordsReview)]:
         visits.presses("affairs", review, "/decide", outcome="hide", ground="insult", reason="不合规定。")
     page = client.get(here).text
     assert (SEEDS[0] in page, SEEDS[1] in page, "<li><p></p>" in page) == (False, False, False)

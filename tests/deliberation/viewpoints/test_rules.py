@@ -35,8 +35,8 @@ def test_one_group_lifts_nothing_above_what_another_accepts_of_it(
 def test_what_both_groups_accept_stands_above_a_majority_of_one(small: int, large: int, more: int) -> None:
     """Three quarters of both; against all of the large group, however large, and nobody of the small one."""
     both = [Marks(3 * large, large), Marks(3 * small, small)]
-    one = [Marks(4 * large + more, 0), Marks(0, 4 * small)]
-    assert bridging.order({1: one, 2: both}) == [2, 1]
+    one_sided = [Marks(4 * large + more, 0), Marks(0, 4 * small)]
+    assert bridging.order({1: one_sided, 2: both}) == [2, 1]
 
 
 def test_the_order_is_whole() -> None:
@@ -63,11 +63,11 @@ TABLE = np.array(
 
 def test_what_joins_is_first_and_what_only_one_group_wants_is_its_own() -> None:
     joined = representing.shared(TABLE)
-    assert [(one.statement, one.side) for one in joined] == [(0, AGREED)]
+    assert [(item.statement, item.side) for item in joined] == [(0, AGREED)]
     assert joined[0] == Shared(0, AGREED, pytest.approx(29 / 32 * 19 / 22))
     large, small = representing.typical(TABLE)
-    assert [(one.statement, one.side) for one in large] == [(2, AGREED), (1, DISAGREED)]
-    assert [(one.statement, one.side) for one in small] == [(1, AGREED), (2, DISAGREED)]
+    assert [(item.statement, item.side) for item in large] == [(2, AGREED), (1, DISAGREED)]
+    assert [(item.statement, item.side) for item in small] == [(1, AGREED), (2, DISAGREED)]
     assert representing.typical(TABLE[:1]) == []
     assert representing.spread(TABLE)[1] == max(representing.spread(TABLE))
 

@@ -39,12 +39,12 @@ class Heard:
 
 @pytest.fixture
 def heard(app, monkeypatch):
-    told = Heard()
+    calls = Heard()
     bindings = [
         disclosure_hooks.apply_upheld_objection.bind(
-            KIND, lambda i, n, outcome, by, now: told.upheld.append((i, n.code, outcome))
+            KIND, lambda i, n, outcome, by, now: calls.upheld.append((i, n.code, outcome))
         ),
-        journal_hooks.find_interested_people.bind(KIND, lambda i: told.interested.get(i, set())),
+        journal_hooks.find_interested_people.bind(KIND, lambda i: calls.interested.get(i, set())),
         letter_hooks.describe_subjects.bind(
             KIND, lambda ids: {i: Described(f"事项{i}", f"/t/{i}") for i in ids}
         ),
@@ -52,9 +52,9 @@ def heard(app, monkeypatch):
     beside(
         monkeypatch,
         *bindings,
-        disclosure_hooks.notice_released.bind(KIND, lambda i, kind, by, now: told.opened.append((i, kind))),
+        disclosure_hooks.notice_released.bind(KIND, lambda i, kind, by, now: calls.opened.append((i, kind))),
     )
-    return told
+    return calls
 
 
 class Story:
@@ -89,11 +89,11 @@ class Story:
 
     def subjects(self, n: int = 3, first: int = 1) -> list[Subject]:
         with begin_write():
-            made = [
+            rows = [
                 new_subject(KIND, f"FT-LH-2026-{i:03d}", self.cycle.place_id, self.cycle.path, self.cycle.id)
                 for i in range(first, first + n)
             ]
-            return [Subject(KIND, row.id) for row in made]
+            return [Subject(KIND, row.id) for row in rows]
 
     def subjects_again(self, n: int) -> list[Subject]:
         """Fresh ones, after any made before."""
@@ -144,6 +144,6 @@ class Story:
 
 @pytest.fixture
 def story(inside, founded, clock, heard) -> Story:
-    told = Story(inside, founded, clock)
-    told.begin()
-    return told
+    scenario = Story(inside, founded, clock)
+    scenario.begin()
+    return scenario

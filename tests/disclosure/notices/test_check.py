@@ -18,9 +18,9 @@ KEY = bytes(range(32))
 
 
 def test_the_address_on_paper_is_as_documented() -> None:
-    made = checking.address("https://example.cn/", "QH", 17, b"\x01" * 32, 40, b"\x02" * 32, KEY)
+    url = checking.address("https://example.cn/", "QH", 17, b"\x01" * 32, 40, b"\x02" * 32, KEY)
     digest = hashlib.sha256(KEY).hexdigest()
-    assert made == f"https://example.cn/v/QH/17#h={'01' * 32}&s=40&r={'02' * 32}&k={digest[:32]}"
+    assert url == f"https://example.cn/v/QH/17#h={'01' * 32}&s=40&r={'02' * 32}&k={digest[:32]}"
     assert checking.fingerprint(KEY) == note.fingerprint(KEY).replace(" ", "")
 
 
@@ -57,19 +57,19 @@ def test_every_word_the_script_says_is_there_and_every_word_is_said() -> None:
     outcomes = set(re.findall(r'(?:good|bad|open)\("(\w+)"', script))
     outcomes |= set(re.findall(r'Fault\("\w+", "(\w+)"', script))
     # `? good("a") : bad("b")` and the like are found above; states and verdicts are made of their parts
-    said = {f"is_{word}" for word in outcomes}
-    said |= {f"value_{label}" for label in re.findall(r'\["(\w+)", (?!")', script)}
-    said |= {f"value_{label}" for label in ("witness", "witnessUnknown")}
+    used_keys = {f"is_{word}" for word in outcomes}
+    used_keys |= {f"value_{label}" for label in re.findall(r'\["(\w+)", (?!")', script)}
+    used_keys |= {f"value_{label}" for label in ("witness", "witnessUnknown")}
     steps = re.search(r"STEPS = \[(.*?)\]", script, re.S)
     assert steps
-    said |= {f"{what}_{step}" for step in re.findall(r"\w+", steps[1]) for what in ("title", "proves")}
+    used_keys |= {f"{what}_{step}" for step in re.findall(r"\w+", steps[1]) for what in ("title", "proves")}
     verdicts = {"same", "different", "undecided", "noPaper", "broken"}
-    said |= {f"verdict_{one}" for one in verdicts} | {f"verdict_{one}_more" for one in verdicts}
-    said |= {f"state_{one}" for one in ("good", "bad", "open", "waiting")} | {"by_browser", "by_page"}
-    said |= {f"ground_{one}" for one in ("personal", "statute", "court")}
-    said |= {f"office_{one}" for one in ("officer", "district")}
-    said |= set(re.findall(r'say\("(\w+)"', script))
-    assert said == set(FOR_THE_SCRIPT)
+    used_keys |= {f"verdict_{name}" for name in verdicts} | {f"verdict_{name}_more" for name in verdicts}
+    used_keys |= {f"state_{name}" for name in ("good", "bad", "open", "waiting")} | {"by_browser", "by_page"}
+    used_keys |= {f"ground_{name}" for name in ("personal", "statute", "court")}
+    used_keys |= {f"office_{name}" for name in ("officer", "district")}
+    used_keys |= set(re.findall(r'say\("(\w+)"', script))
+    assert used_keys == set(FOR_THE_SCRIPT)
     assert checking.words("en").keys() == checking.words("zh").keys()
     assert not [
         word for word in checking.words("en", script=False).values() if re.search("[\u3400-\u9fff]", word)
@@ -115,7 +115,7 @@ def test_the_page_answers_for_an_entry_that_is_not_there_but_not_for_a_log(clien
     assert checking.page_hash() in page
     assert WORDS["noScript"] in page
     assert "check-good" not in page
-    told = json.loads(client.get("/disclosures/QH/0/withheld.json").data)
-    assert told == {"log": "QH", "index": 0, "parts": {}}
+    withheld = json.loads(client.get("/disclosures/QH/0/withheld.json").data)
+    assert withheld == {"log": "QH", "index": 0, "parts": {}}
     assert client.get("/log/QH/witnesses").data == b""
     assert client.get("/log/QH/witnesses").headers["Access-Control-Allow-Origin"] == "*"

@@ -72,8 +72,8 @@ def test_the_page_leads_to_the_newest_and_shows_what_changed(said, client):
 
 
 def test_in_a_log_that_goes_on_from_another_nothing_points_at_a_wrong_entry(story):
-    one = story.subjects(1)
-    first = story.notice(story.post("D1", one))
+    subjects = story.subjects(1)
+    first = story.notice(story.post("D1", subjects))
     with begin_write() as now:
         disclosing.begin_log("QH-2", "projects.example", now)
     with begin_write() as now:
@@ -81,7 +81,7 @@ def test_in_a_log_that_goes_on_from_another_nothing_points_at_a_wrong_entry(stor
             story.actor("worker1"),
             "D1",
             story.cycle.subject,
-            one,
+            subjects,
             build_message("更正"),
             now,
             facts={},
@@ -94,7 +94,7 @@ def test_in_a_log_that_goes_on_from_another_nothing_points_at_a_wrong_entry(stor
             story.actor("worker1"),
             "D1",
             story.cycle.subject,
-            one,
+            subjects,
             build_message("再更正"),
             now,
             facts={},

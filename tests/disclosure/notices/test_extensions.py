@@ -108,7 +108,7 @@ def test_what_an_outage_adds(d1, since, until, ends):
 @pytest.mark.each_database
 def test_an_extension_is_disclosed_told_and_made_once(d1, heard):
     heard.interested[d1.things[0].id] = {d1.actor("resident05").id}
-    made = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[1], "错"))
+    objection = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[1], "错"))
     down(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
     d1.tick()
     d1.tick()
@@ -117,19 +117,19 @@ def test_an_extension_is_disclosed_told_and_made_once(d1, heard):
     assert of_d1[0]["extended_for"] == "outage"
     assert when(of_d1[0]["ends_at"]) == when("2026-03-11T00:00+08:00")
     assert when(of_d1[0]["outage"]["starts_at"]) == when("2026-03-04T09:00+08:00")
-    told = set(db.session.scalars(select(Letter.person_id).where(Letter.msgid == EXTENDED["outage"])))
-    assert {d1.actor("resident05").id, made.person_id} <= told
-    one = again(d1)
-    assert local(one.gate_confirmed_at) == "03-11 12:00"
-    assert local(one.gate_unconfirmed_at) == "03-13 12:00"
+    notified = set(db.session.scalars(select(Letter.person_id).where(Letter.msgid == EXTENDED["outage"])))
+    assert {d1.actor("resident05").id, objection.person_id} <= notified
+    reloaded = again(d1)
+    assert local(reloaded.gate_confirmed_at) == "03-11 12:00"
+    assert local(reloaded.gate_unconfirmed_at) == "03-13 12:00"
 
 
 def test_nobody_is_told_that_a_period_is_over_which_an_outage_is_about_to_lengthen(d1, heard):
     def answers(*, box_on: str = "2026-03-10") -> list[str]:
-        said, day, codes = Said(d1.things[0], "错", affected="住在旁边"), when(box_on).date(), []
+        details, day, codes = Said(d1.things[0], "错", affected="住在旁边"), when(box_on).date(), []
         for function, who, *more in (
-            (objections.file_objection, "resident01", said),
-            (objections.enter_objection, "worker1", said, "赵六", "", day),
+            (objections.file_objection, "resident01", details),
+            (objections.enter_objection, "worker1", details, "赵六", "", day),
             (actions.confirm_letter_box, "worker1"),
         ):
             try:
@@ -172,9 +172,9 @@ def test_no_gate_opens_before_an_outage_is_accounted_for(d1, heard):
         uptime_actions.beat(CLOCK_ACTOR, True, now)
     d1.tick()
     assert heard.opened == []
-    one = again(d1)
-    assert local(one.ends_at) == "03-11 00:00"
-    assert one.letter_box_at is None  # it is looked into after the new last day
+    reloaded = again(d1)
+    assert local(reloaded.ends_at) == "03-11 00:00"
+    assert reloaded.letter_box_at is None  # it is looked into after the new last day
     d1.clock.forward(timedelta(days=10))
     d1.tick()
     assert len(heard.opened) == 2
@@ -184,8 +184,8 @@ def test_objections_are_taken_until_the_new_end(d1):
     down(d1, "2026-03-04T09:00+08:00", "2026-03-04T15:00+08:00")
     d1.tick()
     d1.at("2026-03-10T23:59:59+08:00")
-    made = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(None, "还来得及"))
-    assert made.state == "received"
+    objection = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(None, "还来得及"))
+    assert objection.state == "received"
 
 
 def test_a_later_notice_and_one_let_go_are_not_touched(d1, heard):

@@ -10,14 +10,14 @@ from micro_projects.disclosure.facts import view as facts_view
 
 
 def test_the_ground_is_the_line_of_the_pack_and_names_no_law_that_is_not_there(app):
-    pack = Pack()
+    ruleset = Pack()
     with app.test_request_context():
-        assert pack_table.notice_ground(pack, "D3") == (
+        assert pack_table.notice_ground(ruleset, "D3") == (
             "本年度实施细则“公示工作日”：决议 5 个工作日（系统默认；深圳市2015—2016年的公开指引没有规定这个期限）"
         )
-        own = replace(pack, notice_days={**pack.notice_days, "E1": 7})
+        own = replace(ruleset, notice_days={**ruleset.notice_days, "E1": 7})
         assert "中选 7 个工作日（本社区自定）" in pack_table.notice_ground(own, "E1")
-        assert "没有给这一类规定公示期" in pack_table.notice_ground(pack, "E2")
+        assert "没有给这一类规定公示期" in pack_table.notice_ground(ruleset, "E2")
 
 
 def test_guidance_is_named_where_a_rule_rests_on_it(app, monkeypatch):
@@ -43,8 +43,8 @@ def test_turnout_in_words_and_titles_first(app):
 
 
 def test_a_text_put_to_the_vote_leads_to_its_versions(app):
-    words = {"title": "加装扶手", "problem": "雨天打滑"}
-    card = {"proposal": "FT-LH-2026-001", "version": 2, "text": words}
+    text = {"title": "加装扶手", "problem": "雨天打滑"}
+    card = {"proposal": "FT-LH-2026-001", "version": 2, "text": text}
     with app.test_request_context():
         shown = facts_view.block({"session": "FT-LH-2026-S01", "proposals": [card]})
     assert [inner.versions for inner in shown.inner] == ["FT-LH-2026-001"]

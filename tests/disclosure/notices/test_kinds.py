@@ -79,16 +79,16 @@ def test_every_posting_is_told_when_made_once_more_in_its_month_and_at_settlemen
             select(Posting, SubjectRow.code).join(SubjectRow, SubjectRow.id == Posting.cycle_id)
         )
     }
-    told, monthly = Counter[tuple[str, int]](), Counter[tuple[str, int]]()
+    immediate, monthly = Counter[tuple[str, int]](), Counter[tuple[str, int]]()
     for entry, facts in disclosed():
         for line in facts.get("postings", ()):
             if entry.kind == "notice.E4":
                 continue
             key = (facts["cycle"], line["number"])
-            (monthly if entry.kind == "money.month" else told)[key] += 1
+            (monthly if entry.kind == "money.month" else immediate)[key] += 1
             assert line["fen"] == written[key]
-    assert set(told) == set(written)
-    assert set(told.values()) == {1}
+    assert set(immediate) == set(written)
+    assert set(immediate.values()) == {1}
     assert set(monthly.values()) == {1}
     assert set(monthly) <= set(written)
 
@@ -106,10 +106,10 @@ def test_no_page_of_a_year_shows_a_key_or_code_of_a_machine(client: Client, insi
     for entry, _facts in disclosed():
         answer = client.get(f"/disclosures/QH/{entry.index}")
         assert answer.status_code == 200
-        said = answer.get_data(as_text=True)
-        told = said[said.index("<h1") : said.index("组成部分")]
-        words = re.sub(r"<[^>]*>", " ", told)
-        found = set(MACHINE_WORDS.findall(CODES.sub(" ", words)))
+        html = answer.get_data(as_text=True)
+        section = html[html.index("<h1") : html.index("组成部分")]
+        text = re.sub(r"<[^>]*>", " ", section)
+        found = set(MACHINE_WORDS.findall(CODES.sub(" ", text)))
         if found:
             raw.setdefault(entry.kind, set()).update(found)
     assert not raw
@@ -129,8 +129,8 @@ def test_a_log_begins_by_saying_how_things_stand(inside: Flask) -> None:
     kinds = [entry.kind for entry, _ in rows]
     assert "calendar.version" in kinds
     holders = {facts["place"]: facts["holders"] for entry, facts in rows if entry.kind == "people.holders"}
-    assert {one["role"] for one in holders["FT-LH"]} >= {"council_member", "moderator", "worker"}
-    assert not {one["role"] for every in holders.values() for one in every} & set(standing.UNNAMED)
+    assert {holder["role"] for holder in holders["FT-LH"]} >= {"council_member", "moderator", "worker"}
+    assert not {holder["role"] for every in holders.values() for holder in every} & set(standing.UNNAMED)
     sizes = {facts["place"]: facts["size"] for entry, facts in rows if entry.kind == "roll.size"}
     assert sizes["FT-LH"] == 300
 

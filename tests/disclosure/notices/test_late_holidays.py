@@ -37,8 +37,8 @@ def d1(story):
 def times(story) -> list[str]:
     story.tick()
     db.session.rollback()
-    one = story.notice(story.code)
-    every = (one.ends_at, one.gate_confirmed_at, one.gate_unconfirmed_at)
+    notice = story.notice(story.code)
+    every = (notice.ends_at, notice.gate_confirmed_at, notice.gate_unconfirmed_at)
     return [at.astimezone(ZONE).strftime("%m-%d %H") for at in every]
 
 

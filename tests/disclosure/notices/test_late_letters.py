@@ -23,10 +23,10 @@ PETITION = "请按信访来信登记"
 
 @pytest.fixture
 def works(inside, clock, founded) -> Works:
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made
+    scenario = Works(inside, clock, founded)
+    scenario.begin()
+    scenario.oversee()
+    return scenario
 
 
 def varied(works: Works) -> None:
@@ -50,8 +50,10 @@ def test_none_against_what_took_effect_when_its_gate_opened(works: Works, kind: 
         visits.decides(visits.takes_up(visits.objects("resident11", first, "procedure")), "fact")
     works.pass_days(20)
     assert PETITION in visits.letter(first, "procedure", 409)
-    said = [one.sentence for one in notices.entries_of(works.project.ref) if f"-{kind}" in one.subject_code]
-    assert not any("仍然作数" in one for one in said)
+    sentences = [
+        entry.sentence for entry in notices.entries_of(works.project.ref) if f"-{kind}" in entry.subject_code
+    ]
+    assert not any("仍然作数" in sentence for sentence in sentences)
 
 
 @pytest.mark.each_database
@@ -86,16 +88,16 @@ def test_a_resident_is_known_by_name_and_a_telephone_that_the_family_shares(work
     visits, notice = Objecting(works), newest(works.project, "E1")
     counter.add(visits, national_id="E12345678", name="王建国")
     resident = counter.add(visits)
-    said = {"about": "procedure", "text": "不同意。", "name": counter.NAME, "phone": counter.PHONE}
-    at = visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", **said)
-    one = queries.find(at.rpartition("/")[2]).objection
-    assert (one.person_id, one.standing) == (resident, "roll")
+    fields = {"about": "procedure", "text": "不同意。", "name": counter.NAME, "phone": counter.PHONE}
+    at = visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", **fields)
+    objection = queries.find(at.rpartition("/")[2]).objection
+    assert (objection.person_id, objection.standing) == (resident, "roll")
 
 
 def test_an_objection_entered_again_after_going_back_is_there_once(works: Works) -> None:
     awarded(works)
     visits, notice = Objecting(works), newest(works.project, "E1")
-    said = {"about": "procedure", "text": "不同意。", "name": "赵六", "affected": "住在隔壁"}
+    fields = {"about": "procedure", "text": "不同意。", "name": "赵六", "affected": "住在隔壁"}
     for page in ("first", "drawn anew"):
-        visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", once=page, **said)
+        visits.sends("worker2", f"/notices/{notice.code}/enter", channel="counter", once=page, **fields)
     assert len(queries.of_notice(notice.id)) == 1

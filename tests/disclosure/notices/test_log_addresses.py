@@ -84,10 +84,10 @@ def test_a_reader_of_tiles_makes_the_signed_root_out_of_the_entries(log: Log, cl
     leaves = tiles.hashes(held["tile/0/000"].data)
     assert leaves == [sha256(b"\x00" + entry).digest() for entry in entries[:256]]
     assert held["tile/1/000.p/1"].data == merkle.root_of(leaves)
-    for one in held.values():
-        assert one.content_type == "application/octet-stream"
-        assert one.headers["Cache-Control"] == "public, max-age=31536000, immutable"
-        assert one.headers["Access-Control-Allow-Origin"] == "*"
+    for response in held.values():
+        assert response.content_type == "application/octet-stream"
+        assert response.headers["Cache-Control"] == "public, max-age=31536000, immutable"
+        assert response.headers["Access-Control-Allow-Origin"] == "*"
 
 
 def test_what_a_program_reads_is_not_sent_again_while_it_is_the_same(log: Log, client: Any) -> None:
@@ -118,8 +118,8 @@ ELSEWHERE = (
 def test_nothing_beyond_the_signed_size_and_no_other_spelling(log: Log, client: Any) -> None:
     for path in ELSEWHERE:
         assert client.get(f"/log/QH/{path}").status_code == 404, path
-    said = client.get(f"/log/QH/proof/inclusion?index={SIGNED - 1}").json
-    assert said["size"] == SIGNED
+    proof = client.get(f"/log/QH/proof/inclusion?index={SIGNED - 1}").json
+    assert proof["size"] == SIGNED
     assert client.get("/log/QH/proof/consistency?from=7").json["to"] == SIGNED
     for beyond in (
         f"inclusion?index={SIGNED}",

@@ -47,16 +47,16 @@ def mth(entries):
     return hashlib.sha256(b"\x01" + mth(entries[:k]) + mth(entries[k:])).digest()
 
 
-def proof(m, entries, whole=True):
+def proof(m, entries, complete_subtree=True):
     """RFC 6962 §2.1.2: SUBPROOF."""
     n = len(entries)
     if m == n:
-        return [] if whole else [mth(entries)]
+        return [] if complete_subtree else [mth(entries)]
     k = 1
     while k * 2 < n:
         k *= 2
     if m <= k:
-        return [*proof(m, entries[:k], whole), mth(entries[k:])]
+        return [*proof(m, entries[:k], complete_subtree), mth(entries[k:])]
     return [*proof(m - k, entries[k:], False), mth(entries[:k])]
 
 
@@ -82,22 +82,31 @@ def entries():
 def test_root_and_consistency_equal_the_rfcs_across_growth(story, client):
     for _ in range(12):
         disclose(story, 1)
-        said = entries()
+        leaves = entries()
         log = db.session.scalars(select(Log)).one()
-        assert disclosing.root(log) == mth(said) == disclosure.root(log.id, log.size)
+        assert disclosing.root(log) == mth(leaves) == disclosure.root(log.id, log.size)
     assert sign_due(story.app) == 1
-    for m in range(1, len(said) + 1):
-        told = client.get(f"/log/QH/proof/consistency?from={m}").json
-        assert [bytes.fromhex(h) for h in told["proof"]] == proof(m, said)
-        assert told["from_root"] == mth(said[:m]).hex()
+    for m in range(1, len(leaves) + 1):
+        response = client.get(f"/log/QH/proof/consistency?from={m}").json
+        assert [bytes.fromhex(h) for h in response["proof"]] == proof(m, leaves)
+        assert response["from_root"] == mth(leaves[:m]).hex()
 
 
 def test_an_entry_holds_codes_only_and_its_content_is_the_manifests_hash(story):
     disclose(story, 1)
     row = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc())).first()
-    said = json.loads(row.entry)
-    assert set(said) == {"content", "issued_at", "kind", "place", "reason_code", "subject", "supersedes", "v"}
-    assert said["content"] == "sha256:" + hashlib.sha256(row.manifest).hexdigest()
+    entry = json.loads(row.entry)
+    assert set(entry) == {
+        "content",
+        "issued_at",
+        "kind",
+        "place",
+        "reason_code",
+        "subject",
+        "supersedes",
+        "v",
+    }
+    assert entry["content"] == "sha256:" + hashlib.sha256(row.manifest).hexdigest()
     listed = {p["name"]: p["hash"] for p in json.loads(row.manifest)["parts"]}
     for part in queries.parts(row):
         assert hashlib.sha256(part.salt + part.body).hexdigest() == listed[part.name]
@@ -180,7 +189,7 @@ def test_no_act_without_its_entry_and_no_entry_without_its_act(story):
 @pytest.fixture
 def lot(story):
     with begin_write() as now:
-        made = lots.prepare(
+        prepared = lots.prepare(
             story.actor("worker1"),
             "notice_test",
             story.cycle.subject,
@@ -189,9 +198,9 @@ def lot(story):
             now + timedelta(hours=1),
             now,
         )
-    story.made = made
+    story.made = prepared
     story.clock.forward(timedelta(hours=1))
-    return made
+    return prepared
 
 
 def refused(code, function, *args):
@@ -203,12 +212,12 @@ def refused(code, function, *args):
 def test_the_number_is_not_entered_before_it_can_be_known(story):
     with begin_write() as now:
         due = now + timedelta(hours=1)
-        made = lots.prepare(
+        prepared = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, [1, 2], "骰子", due, now
         )
-    refused("number_early", story.do, lots.enter_number, "worker1", made, "305")
+    refused("number_early", story.do, lots.enter_number, "worker1", prepared, "305")
     story.clock.forward(timedelta(hours=1))
-    assert story.do(lots.enter_number, "worker1", made, "305") is False
+    assert story.do(lots.enter_number, "worker1", prepared, "305") is False
 
 
 def test_a_lot_over_nobody_is_refused(story):
@@ -231,15 +240,15 @@ def test_two_people_enter_the_same_number_each_for_themself(story, lot):
 
 @pytest.mark.each_database
 def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
-    told = []
-    beside(monkeypatch, disclosure_hooks.lot_drawn.bind("notice_test", lambda *a: told.append(a)))
+    calls = []
+    beside(monkeypatch, disclosure_hooks.lot_drawn.bind("notice_test", lambda *a: calls.append(a)))
     story.do(lots.enter_number, "worker1", lot, "0305")
     story.do(lots.enter_number, "moderator", lot, "0305")
-    said = {}
+    by_kind = {}
     for row in db.session.scalars(select(LogEntry).where(LogEntry.kind.startswith("lot."))):
         part = next(p for p in queries.parts(row) if p.name == "facts")
-        said[row.kind] = (row, json.loads(part.body))
-    prepared, drawn = said["lot.prepared"], said["lot.drawn"]
+        by_kind[row.kind] = (row, json.loads(part.body))
+    prepared, drawn = by_kind["lot.prepared"], by_kind["lot.drawn"]
     codes = prepared[1]["codes"]
     population = hashlib.sha256(json.dumps(sorted(codes), separators=(",", ":")).encode()).digest()
     root = mth(entries()[: prepared[0].index + 1])  # the log up to the frozen population
@@ -248,7 +257,7 @@ def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
     assert drawn[1]["order"] == order
     assert drawn[1]["seed"] == seed.hex()
     by_code = {p.code: p for p in queries.lot_places(lot.id)}
-    assert told[0][1] == [by_code[code].member_id for code in order]
+    assert calls[0][1] == [by_code[code].member_id for code in order]
     assert [by_code[code].rank for code in order] == list(range(1, 21))
 
 
@@ -256,39 +265,39 @@ def test_anybody_redraws_it_from_what_was_disclosed(story, lot, monkeypatch):
 def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
     with begin_write() as now:
         members = list(range(1, 3001))
-        made = lots.prepare(
+        prepared = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, members, "骰子", now, now
         )
-    before = {place.code: place.member_id for place in queries.lot_places(made.id)}
+    before = {place.code: place.member_id for place in queries.lot_places(prepared.id)}
     assert sorted(before.values()) == members
-    assert [before[population.waiting_code(made.id, one)] for one in (1, 10, 3000)] == [1, 10, 3000]
-    assert population.waiting_code(made.id, 3001) is None
+    assert [before[population.waiting_code(prepared.id, member)] for member in (1, 10, 3000)] == [1, 10, 3000]
+    assert population.waiting_code(prepared.id, 3001) is None
     for statement in ("UPDATE lot_population SET places = ''", "DELETE FROM lot_population"):
         with pytest.raises(DBAPIError, match="refused"), begin_write():
             db.session.execute(text(statement))
-    assert story.do(lots.enter_number, "worker1", made, "0305") is False
-    assert story.do(lots.enter_number, "moderator", made, "0305") is True
-    refused("already_drawn", story.do, lots.enter_number, "affairs", made, "0305")
+    assert story.do(lots.enter_number, "worker1", prepared, "0305") is False
+    assert story.do(lots.enter_number, "moderator", prepared, "0305") is True
+    refused("already_drawn", story.do, lots.enter_number, "affairs", prepared, "0305")
     (due,) = drawing.JOB.due(story.clock.now())
     ahead = drawing.JOB.ahead(due)
     with begin_write() as now:
         drawing.JOB.run(due, now, ahead)  # and then the process died
-    page = client.get(f"/lots/{made.code}").text
+    page = client.get(f"/lots/{prepared.code}").text
     assert "正在排顺序" in page
     assert "共3000个签号" in page
     assert page.count("未抽") == lot_views.SHOWN
     tick(story.app)
-    db.session.refresh(made)
-    assert made.drawn_at == story.clock.now()
-    places = {place.code: place.rank for place in queries.lot_places(made.id)}
-    assert sorted(places, key=places.get) == list(draw(places, made.log_root, "0305").order)
+    db.session.refresh(prepared)
+    assert prepared.drawn_at == story.clock.now()
+    places = {place.code: place.rank for place in queries.lot_places(prepared.id)}
+    assert sorted(places, key=places.get) == list(draw(places, prepared.log_root, "0305").order)
     assert sorted(places.values()) == list(range(1, 3001))
-    assert population.of_lot(made.id) == before
-    assert population.waiting(made.id) == {}
+    assert population.of_lot(prepared.id) == before
+    assert population.waiting(prepared.id) == {}
     if db.engine.dialect.name == "postgresql":  # what follows the lot is planned for so many places
         assert db.session.scalar(text("SELECT reltuples FROM pg_class WHERE relname = 'lot_place'")) >= 3000
-    assert "本页刚才重算过，结果一致" in client.get(f"/lots/{made.code}").text
-    entry = f"/disclosures/QH/{page_queries.lot_entries(made)[-1].index}"
+    assert "本页刚才重算过，结果一致" in client.get(f"/lots/{prepared.code}").text
+    entry = f"/disclosures/QH/{page_queries.lot_entries(prepared)[-1].index}"
     page, last = client.get(entry).text, max(places, key=places.get)
     assert "……共3000个" in page
     assert (min(places, key=places.get) in page, last in page) == (True, False)
@@ -297,19 +306,19 @@ def test_a_large_lot_is_drawn_by_short_acts_and_read_only_whole(story, client):
 
 def test_a_long_order_is_read_page_by_page_and_ones_own_code_is_found(story, client):
     with begin_write() as now:
-        made = lots.prepare(
+        prepared = lots.prepare(
             story.actor("worker1"), "tie2", story.cycle.subject, range(1, 251), "骰子", now, now
         )
     for login in ("worker1", "moderator"):
-        story.do(lots.enter_number, login, made, "06")
+        story.do(lots.enter_number, login, prepared, "06")
     tick(story.app)
-    order = [(place.code, str(place.rank)) for place in queries.lot_places(made.id)]
-    row, url = re.compile(r'rowheader">(\w+)</th><td[^>]*><span>(\d+)<'), f"/lots/{made.code}"
+    order = [(place.code, str(place.rank)) for place in queries.lot_places(prepared.id)]
+    row, url = re.compile(r'rowheader">(\w+)</th><td[^>]*><span>(\d+)<'), f"/lots/{prepared.code}"
     pages = [client.get(url).text]
     while on := re.search(r'href="([^"#]+)#codes" rel="next"', pages[-1]):
         pages.append(client.get(on[1]).text)
     assert len(pages) == 3
-    assert [one for page in pages for one in row.findall(page)] == order
+    assert [match for page in pages for match in row.findall(page)] == order
     wide = "".join(chr(ord(c) + 0xFEE0) for c in order[-1][0][:10].upper())
     assert row.findall(client.get(url, query_string={"q": f" {wide[:4]} {wide[4:]}"}).text) == order[-1:]
     assert "没有以“&lt;x”开头的签号" in client.get(url, query_string={"q": "<x"}).text
@@ -337,8 +346,10 @@ def test_the_lots_page_takes_the_number_and_redraws(story, client):
     from support.founded import PASSWORD
 
     with begin_write() as now:
-        made = lots.prepare(story.actor("worker1"), "tie2", story.cycle.subject, [1, 2, 3], "骰子", now, now)
-    url = f"/lots/{made.code}"
+        prepared = lots.prepare(
+            story.actor("worker1"), "tie2", story.cycle.subject, [1, 2, 3], "骰子", now, now
+        )
+    url = f"/lots/{prepared.code}"
     assert "等公开号码产生后抽签" in client.get(url).get_data(as_text=True)
     for login in ("worker1", "moderator"):
         client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
@@ -353,10 +364,10 @@ def test_the_lots_page_takes_the_number_and_redraws(story, client):
 
 def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
     with begin_write() as now:
-        made = lots.prepare(
+        prepared = lots.prepare(
             story.actor("worker1"), "notice_test", story.cycle.subject, range(1, 1202), "骰子", now, now
         )
-    before = population.of_lot(made.id)
+    before = population.of_lot(prepared.id)
     db.session.rollback()
     stamp(database_url)
     migrations.downgrade(db.engine, "0026")
@@ -366,25 +377,25 @@ def test_going_back_a_release_a_large_lot_keeps_everybody(story, database_url):
 
 def test_of_many_lots_of_one_number_the_clock_draws_those_that_nobody_could_wait_for(story):
     with begin_write() as now:
-        made = [
+        prepared = [
             lots.prepare(
                 story.actor("worker1"), "notice_test", story.cycle.subject, [1, 2, n], "骰子", now, now
             )
             for n in range(3, 10)
         ]
-        for one in made:
-            one.first_entered_by, one.second_entered_by = (
+        for row in prepared:
+            row.first_entered_by, row.second_entered_by = (
                 story.actor("worker1").id,
                 story.actor("moderator").id,
             )
-            one.first_number = one.number = "06"
+            row.first_number = row.number = "06"
         db.session.flush()
-        drawing.begin(story.actor("moderator"), made, now)
-    assert [one.drawn_at is not None for one in made] == [True] * 5 + [False] * 2
+        drawing.begin(story.actor("moderator"), prepared, now)
+    assert [row.drawn_at is not None for row in prepared] == [True] * 5 + [False] * 2
     tick(story.app)
     db.session.rollback()
     db.session.expire_all()
-    assert all(one.drawn_at for one in made)
+    assert all(row.drawn_at for row in prepared)
 
 
 def test_who_mistyped_the_first_entry_puts_it_right(story, lot, client):

@@ -73,9 +73,9 @@ def application(inside: Flask) -> Flask:
 def run(environment: dict[str, str]) -> Any:
     """The command line, as somebody who operates the machine."""
 
-    def command(*words: str) -> Result:
+    def command(*args: str) -> Result:
         db.session.rollback()
-        done = CliRunner().invoke(attach(), words, env=environment)
+        done = CliRunner().invoke(attach(), args, env=environment)
         db.session.rollback()
         return done
 
@@ -122,17 +122,19 @@ def begun_facts() -> dict[str, Any]:
 
 def stands(code: str) -> int:
     """What a log says of how things stood when it began, right after its first entry; how many entries that are."""
-    told = []
+    summaries = []
     query = select(LogEntry).join(Log, Log.id == LogEntry.log_id).where(Log.code == code)
     for entry in db.session.scalars(query.order_by(LogEntry.index)):
         part = db.session.get_one(ContentPart, (entry.log_id, entry.index, "facts"))
         facts = json.loads(part.body or b"{}")
-        told.append((entry.kind, facts.get("place"), facts.get("size"), len(facts.get("holders", ()))))
-    rest = [one for one in told if one[0] in ("calendar.version", "people.holders", "roll.size")]
-    assert told[1][0] == "calendar.version"
-    assert rest == told[1 : len(rest) + 1]
+        summaries.append((entry.kind, facts.get("place"), facts.get("size"), len(facts.get("holders", ()))))
+    rest = [
+        summary for summary in summaries if summary[0] in ("calendar.version", "people.holders", "roll.size")
+    ]
+    assert summaries[1][0] == "calendar.version"
+    assert rest == summaries[1 : len(rest) + 1]
     rolls = {place: size for kind, place, size, _ in rest if kind == "roll.size"}
-    assert rolls == {one.code: people.roll_size(one.id) for one in places.communities()}
+    assert rolls == {community.code: people.roll_size(community.id) for community in places.communities()}
     held = {place: count for kind, place, _, count in rest if kind == "people.holders"}
     assert held.keys() >= {"QH", "FT", "FT-LH"}
     assert all(held.values())
@@ -264,8 +266,8 @@ def test_an_old_copy_of_the_memory_is_a_lost_one(
 def test_a_memory_that_the_tree_does_not_extend_is_no_old_copy(
     application: Flask, run: Any, folder: Path
 ) -> None:
-    said, _lines = note.split(head().note)
-    origin, size, _root = said.splitlines()
+    body, _lines = note.split(head().note)
+    origin, size, _root = body.splitlines()
     other = note.sign(Checkpoint(origin, int(size), b"\x07" * 32).text(), log_keys.signers(folder, "QH"))
     grow(application, 2)
     log_keys.keep(folder, "QH", other)
@@ -286,11 +288,11 @@ def test_a_head_that_nobody_signed_does_not_make_the_memory_old(
             "cycle.ended", build_message("一条"), place_id=place.id, path=place.path, at=now, facts=facts
         )
     newest = log_queries.head()
-    said = Checkpoint(newest.origin, newest.size, extended(newest, None))
-    signed = last if copied else note.sign(said.text(), [note.Signer(newest.origin, SEED)])
+    forged = Checkpoint(newest.origin, newest.size, extended(newest, None))
+    signed = last if copied else note.sign(forged.text(), [note.Signer(newest.origin, SEED)])
     with begin_write() as now:
         db.session.add(
-            LogCheckpoint(log_id=newest.id, size=said.size, root=said.root, note=signed, signed_at=now)
+            LogCheckpoint(log_id=newest.id, size=forged.size, root=forged.root, note=signed, signed_at=now)
         )
     assert run("log", "succeed", "--lost-key").exit_code == 1
     assert (newest_log(), log_keys.kept(folder, "QH")) == ("QH", memory)
@@ -330,8 +332,8 @@ def test_no_signature_is_promised_in_a_log_that_has_ended(
     folder.chmod(0o700)
     assert run("log", "succeed", "--lost-key").exit_code == 0
     for address in (unsigned, "/log/QH-2"):
-        said = client.get(address).get_data(as_text=True)
-        assert ("就会签好" in said, "不会再签" in said) == (False, True)
+        page = client.get(address).get_data(as_text=True)
+        assert ("就会签好" in page, "不会再签" in page) == (False, True)
 
 
 def test_a_second_loss_counts_on(application: Flask, run: Any, folder: Path) -> None:
@@ -432,8 +434,8 @@ def test_signing_again_after_a_restore_that_nobody_told(application: Flask, run:
     assert any("shrunk" in what for what in findings())
     done = run("log", "succeed", "--restored")
     assert done.exit_code == 0, done.output
-    told = begun_facts()
-    assert (told["held_size"], told["lost_first"], told["lost_last"]) == (held + since, held, held + 1)
+    facts = begun_facts()
+    assert (facts["held_size"], facts["lost_first"], facts["lost_last"]) == (held + since, held, held + 1)
     assert f"只剩前{held}条" in application.test_client().get("/disclosures/QH-2/0").get_data(as_text=True)
     grow(application)
     assert findings() == []
@@ -599,8 +601,8 @@ def test_the_signer_runs_alone_and_ends_when_told(
 
 def test_exposed_keys_stop_every_command_with_one_line(application: Flask, run: Any, folder: Path) -> None:
     (folder / "log-QH-1.key").chmod(0o644)
-    for words in (("signer",), ("log", "rotate"), ("log", "succeed", "--lost-key")):
-        refused = run(*words)
+    for args in (("signer",), ("log", "rotate"), ("log", "succeed", "--lost-key")):
+        refused = run(*args)
         assert refused.exit_code == 2
         assert "chmod 600" in refused.output
     from micro_projects.server.supervisor import serve

@@ -124,9 +124,9 @@ def test_an_empty_log_has_no_head(inside: Flask) -> None:
 
 def test_at_rest_a_pass_is_one_statement(inside: Flask, signed: list[LogCheckpoint]) -> None:
     sign_due(inside)
-    with counted() as said:
+    with counted() as statements:
         assert sign_due(inside) == 0
-    assert len(said) == 1
+    assert len(statements) == 1
 
 
 # -- what is refused ---------------------------------------------------------------------------------------
@@ -303,17 +303,17 @@ class Power(BaseException):
 
 
 @contextmanager
-def cut(step: str, of: str) -> Iterator[None]:
+def cut(step: str, target: str) -> Iterator[None]:
     """The power goes as soon as the system is asked for that step with such a file, or the database with such a row."""
     real = getattr(os, step, None)
 
     def system(path: Any, *more: Any, **named: Any) -> Any:
-        if str(path).endswith(f".{of}.new"):
+        if str(path).endswith(f".{target}.new"):
             raise Power
         return real(path, *more, **named)
 
     def database(connection: Any, cursor: Any, statement: str, *more: Any) -> None:
-        if statement.startswith(f"INSERT INTO {of} "):
+        if statement.startswith(f"INSERT INTO {target} "):
             raise Power
 
     if real:
@@ -387,9 +387,9 @@ BROKEN = {
 @pytest.mark.parametrize("how", BROKEN)
 def test_doctor_names_what_is_wrong_with_a_signed_head(signed: list[LogCheckpoint], how: str) -> None:
     assert findings() == []
-    statement, values, said = BROKEN[how]
+    statement, values, expected = BROKEN[how]
     without_guards(statement, **values)
-    assert any(said in what for what in findings())
+    assert any(expected in what for what in findings())
 
 
 def test_doctor_tells_of_entries_nobody_signs(signed: list[LogCheckpoint], clock: Any) -> None:

@@ -67,16 +67,16 @@ class World:
         return db.session.get_one(Objection, every[n % len(every)].id) if every else None
 
     def as_handler(self, act, n, *how):
-        one = self.one(n)
+        objection = self.one(n)
         for login in ("officer", "officer2", "district"):
-            if one is not None and one.handler_id == self.story.actor(login).id:
-                self.story.do(act, login, one, *how)
+            if objection is not None and objection.handler_id == self.story.actor(login).id:
+                self.story.do(act, login, objection, *how)
 
     def as_objector(self, act, n, *how):
-        one = self.one(n)
+        objection = self.one(n)
         for login in ("resident01", "resident02", "resident03", "resident04"):
-            if one is not None and one.person_id == self.story.actor(login).id:
-                self.story.do(act, login, one, *how)
+            if objection is not None and objection.person_id == self.story.actor(login).id:
+                self.story.do(act, login, objection, *how)
 
     def withdraw(self, n):
         self.as_objector(objections.withdraw, n)

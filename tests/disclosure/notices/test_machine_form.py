@@ -102,17 +102,17 @@ def test_names_and_own_words_are_parts_of_their_own(inside, founded, client):
 
 
 def test_taken_apart_and_put_together():
-    whole = {
+    original = {
         "paid": {"by": mark_person_name("张三"), "fen": 3},
         "comments": [{"text": mark_user_text("路灯坏了")}, {"text": mark_user_text("")}],
     }
-    facts, parts = own_parts.take_apart(whole)
+    facts, parts = own_parts.take_apart(original)
     assert facts == {
         "paid": {"by": {"part": "person-1"}, "fen": 3},
         "comments": [{"text": {"part": "said-1"}}, {"text": ""}],
     }
     assert parts == {"person-1": "张三", "said-1": "路灯坏了"}
-    assert own_parts.put_together(facts, parts) == whole
+    assert own_parts.put_together(facts, parts) == original
     withheld = own_parts.put_together(facts, {"said-1": "路灯坏了"})
     assert withheld["paid"]["by"] is own_parts.WITHHELD
 
@@ -125,7 +125,7 @@ def test_what_was_disclosed_in_a_year_names_people_in_parts_of_their_own(client)
     paid = json.loads(kinds["money.pay"]["parts"]["facts"]["text"])
     assert set(paid["released_by"]) == set(paid["verified_by"]) == {"part"}
     listed = json.loads(kinds["notice.D2"]["parts"]["facts"]["text"])["proposals"]
-    assert all(set(one["text"]["problem"]) == {"part"} for one in listed)
-    assert all(set(comment["text"]) == {"part"} for one in listed for comment in one["comments"])
+    assert all(set(proposal["text"]["problem"]) == {"part"} for proposal in listed)
+    assert all(set(comment["text"]) == {"part"} for proposal in listed for comment in proposal["comments"])
     for form in forms:
         _whole(form, lambda file, at=form["index"]: client.get(f"/disclosures/QH/{at}/{file}").data)

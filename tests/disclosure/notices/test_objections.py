@@ -56,11 +56,11 @@ def d1(story):
     return story
 
 
-def file(story, login="resident01", about=0, **said):
+def file(story, login="resident01", about=0, **details):
     """File an objection on the web; `about` None: against the procedure."""
     target = None if about is None else story.things[about]
     notice = story.notice(story.code)
-    return story.do(objections.file_objection, login, notice, Said(target, "这里写错了", **said))
+    return story.do(objections.file_objection, login, notice, Said(target, "这里写错了", **details))
 
 
 def handler(story, objection):
@@ -78,9 +78,9 @@ def acknowledged(story, objection):
 
 
 def decided(story, objection, outcome, answer="查过了，理由如下。"):
-    one = acknowledged(story, objection)
-    story.do(objection_deciding.decide, handler(story, one), one, outcome, answer)
-    return again(one)
+    current = acknowledged(story, objection)
+    story.do(objection_deciding.decide, handler(story, current), current, outcome, answer)
+    return again(current)
 
 
 def confirm(story):
@@ -101,18 +101,18 @@ def kinds(prefix="objection."):
 
 @pytest.mark.fast
 def test_an_objection_is_filed_told_disclosed_and_given_to_somebody_without_part(d1):
-    made = file(d1)
-    assert made.code == f"{d1.code}-O1"
-    assert (made.office, made.state, made.level, made.standing) == ("officer", "received", 0, "roll")
-    assert made.due_at == datetime.fromisoformat("2026-03-06T00:00+08:00")
-    assert handler(d1, made) in ("officer", "officer2")
+    filed = file(d1)
+    assert filed.code == f"{d1.code}-O1"
+    assert (filed.office, filed.state, filed.level, filed.standing) == ("officer", "received", 0, "roll")
+    assert filed.due_at == datetime.fromisoformat("2026-03-06T00:00+08:00")
+    assert handler(d1, filed) in ("officer", "officer2")
     assert kinds() == ["objection.received"]
     entry = db.session.scalars(select(LogEntry).where(LogEntry.kind == "objection.received")).one()
     name = d1.actor("resident01").name.encode()
     parts = queries.parts(entry)
     assert all(name not in (p.body or b"") and "写错了".encode() not in (p.body or b"") for p in parts)
-    told = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/objections/{made.code}"))
-    assert {d1.actor("resident01").id, made.handler_id} <= set(told)
+    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/objections/{filed.code}"))
+    assert {d1.actor("resident01").id, filed.handler_id} <= set(notified)
 
 
 @pytest.mark.fast
@@ -127,17 +127,17 @@ def test_the_last_instant_is_in_time_and_midnight_is_not(d1):
 @pytest.mark.fast
 @pytest.mark.database_specific
 def test_the_database_refuses_what_came_too_late(d1):
-    made = file(d1)
+    filed = file(d1)
     late = datetime.fromisoformat(OVER)
-    twin = twin_of(made, code="X", number=9, received_at=late, entered_at=late, person_id=2)
+    twin = twin_of(filed, code="X", number=9, received_at=late, entered_at=late, person_id=2)
     with pytest.raises(DBAPIError, match="objection_in_time"), begin_write():
         db.session.add(twin)
 
 
-def twin_of(made, **changed):
+def twin_of(filed, **changed):
     """The same objection once more, written straight into the table."""
     return Objection(
-        **({c.key: getattr(made, c.key) for c in Objection.__table__.columns if c.key != "id"} | changed)
+        **({c.key: getattr(filed, c.key) for c in Objection.__table__.columns if c.key != "id"} | changed)
     )
 
 
@@ -187,15 +187,15 @@ def test_any_supplier_may_object_to_an_award(story):
 
 
 def test_a_shielded_objector_is_named_nowhere_but_to_the_handler_and_that_is_journalled(d1):
-    made = file(d1, shielded=True)
-    assert made.objector == "不公开"
+    filed = file(d1, shielded=True)
+    assert filed.objector == "不公开"
     for login in ("worker1", "resident01", "admin", "auditor", "moderator"):
-        refused("not_handler", d1.do, objection_deciding.reveal, login, made)
-    name, phone = d1.do(objection_deciding.reveal, handler(d1, made), made)
+        refused("not_handler", d1.do, objection_deciding.reveal, login, filed)
+    name, phone = d1.do(objection_deciding.reveal, handler(d1, filed), filed)
     assert name
     assert phone.startswith("000")
     looks = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "objection.reveal")).all()
-    assert [look.subject_id for look in looks] == [made.id]
+    assert [look.subject_id for look in looks] == [filed.id]
     assert name not in looks[0].facts
 
 
@@ -207,17 +207,17 @@ def enter(
 ):
     notice = story.notice(story.code)
     target = None if about is None else story.things[about]
-    said = Said(target, "信里这样写", affected=affected)
-    return story.do(objections.enter_objection, login, notice, said, name, phone, box_on)
+    details = Said(target, "信里这样写", affected=affected)
+    return story.do(objections.enter_objection, login, notice, details, name, phone, box_on)
 
 
 def test_a_worker_enters_what_is_said_at_the_counter(d1):
-    made = enter(d1)
-    assert (made.channel, made.objector) == ("counter", "王**")
+    filed = enter(d1)
+    assert (filed.channel, filed.objector) == ("counter", "王**")
     row = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "objection.receive")).one()
     assert row.person_id == d1.actor("worker1").id
-    assert row.on_behalf_of == made.person_id
-    assert enter(d1, about=1).person_id == made.person_id  # the same person is not made twice
+    assert row.on_behalf_of == filed.person_id
+    assert enter(d1, about=1).person_id == filed.person_id  # the same person is not made twice
     refused("already_open", enter, d1)
     for login in ("resident01", "worker9", "officer"):
         refused("not_allowed", enter, d1, login=login)
@@ -243,14 +243,14 @@ def test_a_timely_letter_found_after_the_gate_opened_holds_again(d1, heard):
     assert len(heard.opened) == 3
     with begin_write() as now:
         actions.require_gate(d1.things[0], "D1", now)
-    made = enter(d1, date(2026, 3, 9))
+    filed = enter(d1, date(2026, 3, 9))
     with begin_write() as now:
         refused("held", actions.require_gate, d1.things[0], "D1", now)
         actions.require_gate(d1.things[1], "D1", now)
-    one = decided(d1, made, "rejected")
+    current = decided(d1, filed, "rejected")
     with begin_write() as now:
         refused("held", actions.require_gate, d1.things[0], "D1", now)  # the appeal's time runs
-    d1.do(objections.accept, "worker1", one)
+    d1.do(objections.accept, "worker1", current)
     with begin_write() as now:
         actions.require_gate(d1.things[0], "D1", now)
 
@@ -297,7 +297,7 @@ def test_a_gate_opens_at_noon_after_the_letter_box_is_confirmed(d1, heard):
         refused("notice_running", actions.require_gate, d1.things[0], "D1", now)
     d1.at(NOON)
     d1.tick()
-    assert sorted(heard.opened) == sorted((s.id, "D1") for s in d1.things)
+    assert sorted(heard.opened) == sorted((scenario.id, "D1") for scenario in d1.things)
     assert kinds("notice.unconfirmed") == []
 
 
@@ -338,12 +338,12 @@ def test_an_objection_to_the_procedure_holds_them_all(d1, heard):
 @pytest.mark.database_specific
 def test_the_last_second_and_the_release_cannot_both_win(d1, heard):
     d1.at(LAST)
-    made = file(d1)
+    filed = file(d1)
     confirm(d1)
     d1.at(NOON)
     d1.tick()
     assert d1.things[0].id not in {i for i, _ in heard.opened}
-    let_go = update(NoticeSubject).where(NoticeSubject.subject_id == made.subject_id)
+    let_go = update(NoticeSubject).where(NoticeSubject.subject_id == filed.subject_id)
     with pytest.raises(DBAPIError, match="notice_subject_held"), begin_write() as now:
         db.session.execute(let_go.values(released_at=now))
 
@@ -399,27 +399,29 @@ def test_work_is_spread(d1):
 
 
 def test_only_the_handler_acts_and_one_who_then_took_part_no_longer(d1):
-    made = file(d1)
-    others = {"officer", "officer2"} - {handler(d1, made)}
+    filed = file(d1)
+    others = {"officer", "officer2"} - {handler(d1, filed)}
     for login in (*others, "worker1", "resident01", "district", "admin"):
-        refused("not_handler", d1.do, objection_deciding.acknowledge, login, made)
-        refused("not_handler", d1.do, objection_deciding.decide, login, made, "rejected", "不成立")
-    one = acknowledged(d1, made)
-    take_part(d1, handler(d1, one), d1.things[0])
-    refused("took_part", d1.do, objection_deciding.decide, handler(d1, one), one, "rejected", "不成立")
+        refused("not_handler", d1.do, objection_deciding.acknowledge, login, filed)
+        refused("not_handler", d1.do, objection_deciding.decide, login, filed, "rejected", "不成立")
+    current = acknowledged(d1, filed)
+    take_part(d1, handler(d1, current), d1.things[0])
+    refused(
+        "took_part", d1.do, objection_deciding.decide, handler(d1, current), current, "rejected", "不成立"
+    )
 
 
 def test_decisions_come_after_acknowledging_once_with_an_answer(d1):
-    made = file(d1)
-    who = handler(d1, made)
-    refused("wrong_state", d1.do, objection_deciding.decide, who, made, "rejected", "不成立")
-    one = acknowledged(d1, made)
-    assert one.due_at == datetime.fromisoformat("2026-03-17T00:00+08:00")
-    refused("wrong_state", d1.do, objection_deciding.acknowledge, who, one)
-    refused("no_answer", d1.do, objection_deciding.decide, who, one, "rejected", "  ")
-    refused("wrong_outcome", d1.do, objection_deciding.decide, who, one, "perhaps", "也许")
-    d1.do(objection_deciding.decide, who, one, "rejected", "查过了，不成立。")
-    refused("wrong_state", d1.do, objection_deciding.decide, who, again(one), "fact", "又成立了")
+    filed = file(d1)
+    who = handler(d1, filed)
+    refused("wrong_state", d1.do, objection_deciding.decide, who, filed, "rejected", "不成立")
+    current = acknowledged(d1, filed)
+    assert current.due_at == datetime.fromisoformat("2026-03-17T00:00+08:00")
+    refused("wrong_state", d1.do, objection_deciding.acknowledge, who, current)
+    refused("no_answer", d1.do, objection_deciding.decide, who, current, "rejected", "  ")
+    refused("wrong_outcome", d1.do, objection_deciding.decide, who, current, "perhaps", "也许")
+    d1.do(objection_deciding.decide, who, current, "rejected", "查过了，不成立。")
+    refused("wrong_state", d1.do, objection_deciding.decide, who, again(current), "fact", "又成立了")
 
 
 def test_an_answer_is_disclosed_in_full_as_its_own_part(d1):
@@ -448,19 +450,19 @@ ALLOWED = {
 def test_what_each_kind_may_be_upheld_as(story, heard, kind, outcome):
     story.things = story.subjects(2)
     story.code = story.post(kind, story.things)
-    made = acknowledged(story, file(story))
-    who = handler(story, made)
+    filed = acknowledged(story, file(story))
+    who = handler(story, filed)
     if outcome not in ALLOWED[kind]:
-        refused("wrong_outcome", story.do, objection_deciding.decide, who, made, outcome, "成立")
+        refused("wrong_outcome", story.do, objection_deciding.decide, who, filed, outcome, "成立")
         return
-    story.do(objection_deciding.decide, who, made, outcome, "成立")
+    story.do(objection_deciding.decide, who, filed, outcome, "成立")
     assert heard.upheld == [(story.things[0].id, story.code, outcome)]
-    assert again(made).state == "upheld"
+    assert again(filed).state == "upheld"
 
 
 def test_upheld_against_the_procedure_it_reaches_every_subject(d1, heard):
     decided(d1, file(d1, about=None), "procedure")
-    assert heard.upheld == [(s.id, d1.code, "procedure") for s in d1.things]
+    assert heard.upheld == [(scenario.id, d1.code, "procedure") for scenario in d1.things]
 
 
 @pytest.mark.each_database
@@ -495,116 +497,118 @@ def test_nor_does_one_replaced_since_the_clock_looked(d1, heard):
     confirm(d1)
     d1.at(NOON)
     overtaken(d1.app, "notice.gate", lambda: d1.post("D1", [d1.things[0]]))
-    assert {i for i, _ in heard.opened} == {one.id for one in d1.things[1:]}
+    assert {i for i, _ in heard.opened} == {subject.id for subject in d1.things[1:]}
 
 
 def test_a_rejection_holds_until_the_appeals_time_has_run(d1, heard):
-    one = decided(d1, file(d1), "rejected")
-    assert one.due_at == datetime.fromisoformat("2026-03-06T00:00+08:00")
+    current = decided(d1, file(d1), "rejected")
+    assert current.due_at == datetime.fromisoformat("2026-03-06T00:00+08:00")
     d1.at("2026-03-05T23:59:59+08:00")
     d1.tick()
-    assert again(one).state == "rejected"
+    assert again(current).state == "rejected"
     with begin_write() as now:
-        refused("not_due", objection_deciding.lapse, CLOCK_ACTOR, again(one), now)
+        refused("not_due", objection_deciding.lapse, CLOCK_ACTOR, again(current), now)
     d1.at("2026-03-06T00:00+08:00")
     d1.tick()
-    assert again(one).state == "settled"
-    refused("appeal_late", d1.do, objections.appeal, "resident01", again(one), "不服")
+    assert again(current).state == "settled"
+    refused("appeal_late", d1.do, objections.appeal, "resident01", again(current), "不服")
     assert kinds()[-1] == "objection.settled"
     [row] = tables.rows(producing.dataset(d1.founded.place(), 2026), "objections")
     assert (row["state"], row["due_at"]) == ("settled", None)
 
 
 def test_after_forty_days_down_the_rejection_lapses_and_then_the_gate_opens(d1, heard):
-    one = decided(d1, file(d1), "rejected")
+    current = decided(d1, file(d1), "rejected")
     d1.clock.forward(timedelta(days=40))
     d1.tick()
-    assert again(one).state == "settled"
+    assert again(current).state == "settled"
     assert len(heard.opened) == 3
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("appeals", [True, False])
 def test_an_outage_takes_nothing_of_the_time_to_appeal(d1, appeals):
-    one = decided(d1, file(d1), "rejected")
+    current = decided(d1, file(d1), "rejected")
     d1.at("2026-03-04T09:00+08:00")
     outages.down(d1.clock, datetime.fromisoformat("2026-03-09T09:00+08:00"), served=False)
     d1.tick()
-    assert again(one).state == "rejected"
+    assert again(current).state == "rejected"
     with pytest.raises(Refused, match="days_owed"):
-        d1.do(objections.appeal, "resident01", again(one), "不服")
+        d1.do(objections.appeal, "resident01", again(current), "不服")
     outages.look(served=True)
     d1.tick()
-    assert again(one).due_at == datetime.fromisoformat("2026-03-11T00:00+08:00")
+    assert again(current).due_at == datetime.fromisoformat("2026-03-11T00:00+08:00")
     [row] = tables.rows(producing.dataset(d1.founded.place(), 2026), "objections")
-    assert (row["state"], datetime.fromisoformat(row["due_at"])) == ("rejected", again(one).due_at)
+    assert (row["state"], datetime.fromisoformat(row["due_at"])) == ("rejected", again(current).due_at)
     d1.at("2026-03-10T23:59+08:00")
     if appeals:
-        d1.do(objections.appeal, "resident01", again(one), "不服")
+        d1.do(objections.appeal, "resident01", again(current), "不服")
     d1.at("2026-03-11T00:00+08:00")
     d1.tick()
-    assert again(one).state == ("received" if appeals else "settled")
+    assert again(current).state == ("received" if appeals else "settled")
     assert kinds().count("objection.extended") == 1
 
 
 def test_holidays_entered_late_take_nothing_of_the_time_to_appeal(d1):
-    one = decided(d1, file(d1), "rejected")
-    first = again(one).due_at
+    current = decided(d1, file(d1), "rejected")
+    first = again(current).due_at
     holidays.last_day_off(first)
     d1.clock.move_to(first)
     d1.tick()
-    assert (again(one).state, again(one).due_at) == ("rejected", first + timedelta(days=1))
-    told = db.session.scalars(select(LogEntry.sentence).where(LogEntry.kind == "objection.extended")).one()
-    assert told.startswith("放假安排有变")
+    assert (again(current).state, again(current).due_at) == ("rejected", first + timedelta(days=1))
+    sentence = db.session.scalars(
+        select(LogEntry.sentence).where(LogEntry.kind == "objection.extended")
+    ).one()
+    assert sentence.startswith("放假安排有变")
     d1.clock.forward(timedelta(days=1))
     d1.tick()
-    assert again(one).state == "settled"
+    assert again(current).state == "settled"
 
 
 def test_appeals_go_to_another_officer_then_to_the_district_and_end_there(d1):
-    one = decided(d1, file(d1), "rejected")
-    first = handler(d1, one)
-    refused("not_objector", d1.do, objections.appeal, "resident02", one, "不服")
-    refused("not_objector", d1.do, objections.appeal, "worker1", one, "不服")
-    d1.do(objections.appeal, "resident01", one, "不服")
-    one = again(one)
-    second = handler(d1, one)
-    assert (one.level, one.state, one.outcome) == (1, "received", None)
+    current = decided(d1, file(d1), "rejected")
+    first = handler(d1, current)
+    refused("not_objector", d1.do, objections.appeal, "resident02", current, "不服")
+    refused("not_objector", d1.do, objections.appeal, "worker1", current, "不服")
+    d1.do(objections.appeal, "resident01", current, "不服")
+    current = again(current)
+    second = handler(d1, current)
+    assert (current.level, current.state, current.outcome) == (1, "received", None)
     assert {first, second} == {"officer", "officer2"}
-    one = decided(d1, one, "rejected", "复核后仍不成立。")
-    d1.do(objections.appeal, "resident01", one, "还是不服")
-    one = again(one)
-    assert (one.level, one.office, handler(d1, one)) == (2, "district", "district")
-    one = decided(d1, one, "rejected", "最后答复。")
-    assert (one.state, one.due_at) == ("settled", None)
-    refused("appeal_late", d1.do, objections.appeal, "resident01", one, "再不服")
-    assert [d.office for d in objection_queries.decisions(one.id)] == ["officer", "officer", "district"]
-    assert len(objection_queries.appeals(one.id)) == 2
+    current = decided(d1, current, "rejected", "复核后仍不成立。")
+    d1.do(objections.appeal, "resident01", current, "还是不服")
+    current = again(current)
+    assert (current.level, current.office, handler(d1, current)) == (2, "district", "district")
+    current = decided(d1, current, "rejected", "最后答复。")
+    assert (current.state, current.due_at) == ("settled", None)
+    refused("appeal_late", d1.do, objections.appeal, "resident01", current, "再不服")
+    assert [d.office for d in objection_queries.decisions(current.id)] == ["officer", "officer", "district"]
+    assert len(objection_queries.appeals(current.id)) == 2
 
 
 def test_an_appeal_with_nobody_left_at_the_sub_district_goes_to_the_district(d1):
     take_part(d1, "officer", d1.things[0])
-    one = decided(d1, file(d1), "rejected")
-    d1.do(objections.appeal, "resident01", one, "不服")
-    one = again(one)
-    assert (one.level, one.office) == (1, "district")
+    current = decided(d1, file(d1), "rejected")
+    d1.do(objections.appeal, "resident01", current, "不服")
+    current = again(current)
+    assert (current.level, current.office) == (1, "district")
 
 
 def test_withdrawing_is_the_objectors_and_ends_the_hold(d1):
-    made = file(d1)
-    refused("not_objector", d1.do, objections.withdraw, "resident02", made)
-    refused("not_objector", d1.do, objections.withdraw, "worker1", made)
-    d1.do(objections.withdraw, "resident01", made)
+    filed = file(d1)
+    refused("not_objector", d1.do, objections.withdraw, "resident02", filed)
+    refused("not_objector", d1.do, objections.withdraw, "worker1", filed)
+    d1.do(objections.withdraw, "resident01", filed)
     assert queries.open_objections(d1.things[0].id, "D1") == 0
-    refused("wrong_state", d1.do, objections.withdraw, "resident01", again(made))
+    refused("wrong_state", d1.do, objections.withdraw, "resident01", again(filed))
     assert kinds()[-1] == "objection.withdrawn"
 
 
 def test_a_worker_acts_for_somebody_who_came_in_person(d1):
-    made = enter(d1)
-    d1.do(objections.withdraw, "worker2", made)
+    filed = enter(d1)
+    d1.do(objections.withdraw, "worker2", filed)
     row = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "objection.withdraw")).one()
-    assert row.on_behalf_of == made.person_id
+    assert row.on_behalf_of == filed.person_id
 
 
 # -- overdue, and panels ---------------------------------------------------------------------------------
@@ -617,57 +621,57 @@ def overdue(story, objection):
 
 
 def test_overdue_it_goes_to_the_district_then_to_a_panel_each_time_disclosed(d1):
-    made = file(d1)
-    d1.clock.move_to(made.due_at - SECOND)
+    filed = file(d1)
+    d1.clock.move_to(filed.due_at - SECOND)
     d1.tick()
-    assert again(made).office == "officer"
-    one = overdue(d1, made)
-    assert (one.office, handler(d1, one), one.state) == ("district", "district", "received")
-    one = overdue(d1, one)
-    assert (one.office, one.handler_id) == ("panel", None)
-    assert one.panel_lot_id
+    assert again(filed).office == "officer"
+    current = overdue(d1, filed)
+    assert (current.office, handler(d1, current), current.state) == ("district", "district", "received")
+    current = overdue(d1, current)
+    assert (current.office, current.handler_id) == ("panel", None)
+    assert current.panel_lot_id
     assert kinds() == ["objection.received", "objection.overdue", "objection.overdue"]
 
 
 def test_overdue_it_is_said_to_go_to_a_panel_only_when_one_is_drawn(d1, heard):
-    def said() -> tuple[str, str]:
-        told = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
-        return overdue(d1, made).office, db.session.scalars(told).first()
+    def escalate() -> tuple[str, str]:
+        query = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
+        return overdue(d1, filed).office, db.session.scalars(query).first()
 
-    made = overdue(d1, file(d1))
+    filed = overdue(d1, file(d1))
     council = {d1.actor(f"council{n:02d}").id for n in range(1, 22)} | {d1.actor("moderator").id}
     staff = {d1.actor(login).id for login in ("officer", "officer2", "district")}
     heard.interested[d1.things[0].id] = council | staff
     for _ in range(2):
-        office, sentence = said()
+        office, sentence = escalate()
         assert (office, "小组" in sentence, "没有可以办理的人" in sentence) == ("district", False, True)
-    letters = select(Letter.msgid).filter_by(person_id=made.person_id).order_by(Letter.id.desc())
-    assert db.session.scalars(letters).first() == sentence
+    inbox = select(Letter.msgid).filter_by(person_id=filed.person_id).order_by(Letter.id.desc())
+    assert db.session.scalars(inbox).first() == sentence
     heard.interested[d1.things[0].id] = council
-    office, sentence = said()
+    office, sentence = escalate()
     assert (office, "小组" in sentence, "已经找到" in sentence) == ("officer", False, True)
 
 
 def test_a_panel_that_was_never_drawn_is_not_said_to_be_late(d1):
-    made = overdue(d1, overdue(d1, overdue(d1, file(d1))))
-    told = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
-    assert "小组没有组成" in db.session.scalars(told).first()
-    assert len(panelists(d1, made)) == 3
+    filed = overdue(d1, overdue(d1, overdue(d1, file(d1))))
+    query = select(LogEntry.sentence).filter_by(kind="objection.overdue").order_by(LogEntry.index.desc())
+    assert "小组没有组成" in db.session.scalars(query).first()
+    assert len(panelists(d1, filed)) == 3
 
 
 def test_the_lot_for_its_panel_leaves_the_desks_when_it_is_withdrawn(d1):
-    made = overdue(d1, overdue(d1, file(d1)))
+    filed = overdue(d1, overdue(d1, file(d1)))
     assert desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
-    d1.do(objections.withdraw, "resident01", made)
+    d1.do(objections.withdraw, "resident01", filed)
     assert not desk_lines(d1.actor("worker1"), d1.clock.now(), "公开抽签")
 
 
 def panelists(story, objection):
     """Draw the panel; its members' logins."""
-    lot = db.session.get_one(lots.Lot, again(objection).panel_lot_id)
-    story.clock.move_to(lot.number_due_at)
-    story.do(lots.enter_number, "worker1", lot, "305")
-    story.do(lots.enter_number, "moderator", lot, "305")
+    draw = db.session.get_one(lots.Lot, again(objection).panel_lot_id)
+    story.clock.move_to(draw.number_due_at)
+    story.do(lots.enter_number, "worker1", draw, "305")
+    story.do(lots.enter_number, "moderator", draw, "305")
     by_id = {story.actor(f"council{n:02d}").id: f"council{n:02d}" for n in range(1, 22)}
     return [by_id[v.person_id] for v in objection_queries.panel(again(objection))]
 
@@ -685,60 +689,72 @@ def with_panel(d1):
 
 @pytest.mark.each_database
 def test_two_of_three_decide(with_panel, heard):
-    s = with_panel
-    assert len(s.panel) == 3
-    refused("not_handler", s.do, objection_deciding.acknowledge, "officer", s.made)
-    s.do(objection_deciding.acknowledge, s.panel[0], again(s.made))
-    one = again(s.made)
-    refused("panel_votes", s.do, objection_deciding.decide, s.panel[0], one, "fact", "成立")
-    s.do(objection_deciding.vote, s.panel[0], one, "substance", "理由甲")
-    refused("voted", s.do, objection_deciding.vote, s.panel[0], one, "fact", "改")
-    s.do(objection_deciding.vote, s.panel[1], one, "rejected", "理由乙")
-    assert again(one).state == "acknowledged"
-    s.do(objection_deciding.vote, s.panel[2], one, "substance", "理由丙")
-    one = again(one)
-    assert (one.state, one.outcome) == ("upheld", "substance")
-    assert one.answer == "理由甲\n\n理由丙"
-    assert heard.upheld == [(s.things[0].id, s.code, "substance")]
+    scenario = with_panel
+    assert len(scenario.panel) == 3
+    refused("not_handler", scenario.do, objection_deciding.acknowledge, "officer", scenario.made)
+    scenario.do(objection_deciding.acknowledge, scenario.panel[0], again(scenario.made))
+    current = again(scenario.made)
+    refused("panel_votes", scenario.do, objection_deciding.decide, scenario.panel[0], current, "fact", "成立")
+    scenario.do(objection_deciding.vote, scenario.panel[0], current, "substance", "理由甲")
+    refused("voted", scenario.do, objection_deciding.vote, scenario.panel[0], current, "fact", "改")
+    scenario.do(objection_deciding.vote, scenario.panel[1], current, "rejected", "理由乙")
+    assert again(current).state == "acknowledged"
+    scenario.do(objection_deciding.vote, scenario.panel[2], current, "substance", "理由丙")
+    current = again(current)
+    assert (current.state, current.outcome) == ("upheld", "substance")
+    assert current.answer == "理由甲\n\n理由丙"
+    assert heard.upheld == [(scenario.things[0].id, scenario.code, "substance")]
 
 
 def test_two_agreeing_need_no_third(with_panel):
-    s = with_panel
-    s.do(objection_deciding.acknowledge, s.panel[1], again(s.made))
-    for login in s.panel[:2]:
-        s.do(objection_deciding.vote, login, again(s.made), "rejected", "不成立")
-    assert again(s.made).state == "rejected"
-    refused("wrong_state", s.do, objection_deciding.vote, s.panel[2], again(s.made), "fact", "成立")
+    scenario = with_panel
+    scenario.do(objection_deciding.acknowledge, scenario.panel[1], again(scenario.made))
+    for login in scenario.panel[:2]:
+        scenario.do(objection_deciding.vote, login, again(scenario.made), "rejected", "不成立")
+    assert again(scenario.made).state == "rejected"
+    refused(
+        "wrong_state",
+        scenario.do,
+        objection_deciding.vote,
+        scenario.panel[2],
+        again(scenario.made),
+        "fact",
+        "成立",
+    )
 
 
 def test_who_has_left_the_council_has_left_its_panel(with_panel):
-    s, (gone, *others) = with_panel, with_panel.panel
-    s.do(objection_deciding.acknowledge, gone, again(s.made))
-    s.leaves(gone)
-    refused("not_handler", s.do, objection_deciding.vote, gone, again(s.made), "fact", "成立")
-    refused("not_handler", s.do, objection_deciding.reveal, gone, again(s.made))
-    assert not desk_lines(s.actor(gone), s.clock.now(), "异议")
-    client = s.app.test_client()
+    scenario, (gone, *others) = with_panel, with_panel.panel
+    scenario.do(objection_deciding.acknowledge, gone, again(scenario.made))
+    scenario.leaves(gone)
+    refused("not_handler", scenario.do, objection_deciding.vote, gone, again(scenario.made), "fact", "成立")
+    refused("not_handler", scenario.do, objection_deciding.reveal, gone, again(scenario.made))
+    assert not desk_lines(scenario.actor(gone), scenario.clock.now(), "异议")
+    client = scenario.app.test_client()
     client.post("/sign-in", data={"login": gone, "password": PASSWORD, "next": ""})
-    assert "这里写错了" not in client.get(f"/objections/{s.made.code}").get_data(as_text=True)
+    assert "这里写错了" not in client.get(f"/objections/{scenario.made.code}").get_data(as_text=True)
     for login in others:
-        assert desk_lines(s.actor(login), s.clock.now(), "异议")
-        s.do(objection_deciding.vote, login, again(s.made), "fact", "成立")
-    assert again(s.made).state == "upheld"
+        assert desk_lines(scenario.actor(login), scenario.clock.now(), "异议")
+        scenario.do(objection_deciding.vote, login, again(scenario.made), "fact", "成立")
+    assert again(scenario.made).state == "upheld"
 
 
 def test_who_has_gained_an_interest_since_the_draw_does_not_vote(with_panel, heard):
-    s = with_panel
-    seated = {s.actor(login).id for login in s.panel}
+    scenario = with_panel
+    seated = {scenario.actor(login).id for login in scenario.panel}
     # an interest is a household's, and two of the three may be drawn from one: then the third gains it
-    kin, *others = sorted(s.panel, key=lambda login: len(seated & with_households([s.actor(login).id])))
-    s.do(objection_deciding.acknowledge, kin, again(s.made))
-    heard.interested[s.things[0].id] = {s.actor(kin).id}
-    refused("took_part", s.do, objection_deciding.vote, kin, again(s.made), "rejected", "不成立")
-    refused("took_part", s.do, objection_deciding.reveal, kin, again(s.made))
+    kin, *others = sorted(
+        scenario.panel, key=lambda login: len(seated & with_households([scenario.actor(login).id]))
+    )
+    scenario.do(objection_deciding.acknowledge, kin, again(scenario.made))
+    heard.interested[scenario.things[0].id] = {scenario.actor(kin).id}
+    refused(
+        "took_part", scenario.do, objection_deciding.vote, kin, again(scenario.made), "rejected", "不成立"
+    )
+    refused("took_part", scenario.do, objection_deciding.reveal, kin, again(scenario.made))
     for login in others:
-        s.do(objection_deciding.vote, login, again(s.made), "fact", "成立")
-    assert again(s.made).state == "upheld"
+        scenario.do(objection_deciding.vote, login, again(scenario.made), "fact", "成立")
+    assert again(scenario.made).state == "upheld"
 
 
 @pytest.mark.parametrize("free", [(21,), (1, 2)])  # they live with none of the others
@@ -748,13 +764,13 @@ def test_a_panel_of_fewer_is_not_called_one_of_three(d1, heard, free):
     }
     for login in ("officer", "officer2"):
         take_part(d1, login, d1.things[0])
-    made = file(d1)
-    panel = panelists(d1, made)
+    filed = file(d1)
+    panel = panelists(d1, filed)
     assert len(panel) == len(free)
-    d1.do(objection_deciding.acknowledge, panel[0], again(made))
+    d1.do(objection_deciding.acknowledge, panel[0], again(filed))
     client = d1.app.test_client()
     client.post("/sign-in", data={"login": panel[0], "password": PASSWORD, "next": ""})
-    shown = client.get(f"/objections/{made.code}").text + client.get("/letters").text
+    shown = client.get(f"/objections/{filed.code}").text + client.get("/letters").text
     assert "过半数" in shown
     assert "您被抽中" in shown
     assert "三人" not in shown
@@ -768,28 +784,36 @@ def test_an_officer_who_has_left_is_not_asked_to_take_it_up(d1):
 
 
 def test_three_opinions_draw_a_fresh_panel_at_once(with_panel):
-    s = with_panel
-    s.do(objection_deciding.acknowledge, s.panel[0], again(s.made))
-    for login, outcome in zip(s.panel, ("fact", "substance", "rejected"), strict=True):
-        s.do(objection_deciding.vote, login, again(s.made), outcome, "我的理由")
-    before = set(s.panel)
-    assert again(s.made).state == "acknowledged"
-    refused("not_handler", s.do, objection_deciding.vote, s.panel[0], again(s.made), "fact", "再投")
-    fresh = panelists(s, s.made)
+    scenario = with_panel
+    scenario.do(objection_deciding.acknowledge, scenario.panel[0], again(scenario.made))
+    for login, outcome in zip(scenario.panel, ("fact", "substance", "rejected"), strict=True):
+        scenario.do(objection_deciding.vote, login, again(scenario.made), outcome, "我的理由")
+    before = set(scenario.panel)
+    assert again(scenario.made).state == "acknowledged"
+    refused(
+        "not_handler",
+        scenario.do,
+        objection_deciding.vote,
+        scenario.panel[0],
+        again(scenario.made),
+        "fact",
+        "再投",
+    )
+    fresh = panelists(scenario, scenario.made)
     assert not before & set(fresh)
     assert kinds().count("objection.undecided") == 1
     for login in fresh[:2]:
-        s.do(objection_deciding.vote, login, again(s.made), "fact", "成立")
-    assert again(s.made).state == "upheld"
+        scenario.do(objection_deciding.vote, login, again(scenario.made), "fact", "成立")
+    assert again(scenario.made).state == "upheld"
 
 
 def test_an_undecided_panel_is_replaced_publicly_until_one_decides(with_panel):
-    s = with_panel
-    drawn = set(s.panel)
+    scenario = with_panel
+    drawn = set(scenario.panel)
     for _ in range(2):
-        one = overdue(s, s.made)
-        assert one.office == "panel"
-        fresh = set(panelists(s, s.made))
+        current = overdue(scenario, scenario.made)
+        assert current.office == "panel"
+        fresh = set(panelists(scenario, scenario.made))
         assert not drawn & fresh
         drawn |= fresh
     assert kinds().count("objection.overdue") == 2
@@ -799,17 +823,17 @@ def test_a_panel_has_neither_the_objector_nor_the_interested(d1, heard):
     heard.interested[d1.things[0].id] = {d1.actor(f"council{n:02d}").id for n in range(1, 16)}
     for login in ("officer", "officer2"):
         take_part(d1, login, d1.things[0])
-    made = file(d1, "council16")
-    members = {p.member_id for p in queries.lot_places(made.panel_lot_id)}
+    filed = file(d1, "council16")
+    members = {p.member_id for p in queries.lot_places(filed.panel_lot_id)}
     assert members == {d1.actor(f"council{n:02d}").id for n in range(17, 22)}
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
 def test_votes_and_texts_are_not_rewritten(with_panel):
-    s = with_panel
-    s.do(objection_deciding.acknowledge, s.panel[0], again(s.made))
-    s.do(objection_deciding.vote, s.panel[0], again(s.made), "fact", "成立")
+    scenario = with_panel
+    scenario.do(objection_deciding.acknowledge, scenario.panel[0], again(scenario.made))
+    scenario.do(objection_deciding.vote, scenario.panel[0], again(scenario.made), "fact", "成立")
     for statement in (
         "UPDATE objection_vote SET outcome = 'rejected' WHERE voted_at IS NOT NULL",
         "DELETE FROM objection_vote",
@@ -824,35 +848,35 @@ def test_votes_and_texts_are_not_rewritten(with_panel):
 
 
 def test_the_clock_decides_nothing(d1):
-    made = file(d1)
+    filed = file(d1)
     for step in (objection_deciding.acknowledge, objection_deciding.reveal):
         with begin_write() as now:
-            refused("not_allowed", step, CLOCK_ACTOR, made, now)
+            refused("not_allowed", step, CLOCK_ACTOR, filed, now)
     with begin_write() as now:
-        refused("not_allowed", objection_deciding.decide, CLOCK_ACTOR, made, "rejected", "不", now)
-        refused("not_allowed", objection_deciding.vote, CLOCK_ACTOR, made, "rejected", "不", now)
+        refused("not_allowed", objection_deciding.decide, CLOCK_ACTOR, filed, "rejected", "不", now)
+        refused("not_allowed", objection_deciding.vote, CLOCK_ACTOR, filed, "rejected", "不", now)
     for step in (objection_deciding.escalate, objection_deciding.lapse):
-        refused("not_allowed", d1.do, step, "admin", made)
+        refused("not_allowed", d1.do, step, "admin", filed)
 
 
 def test_who_has_a_part_is_told_when_a_notice_speaks_of_it(story, heard):
     things = story.subjects(1)
     heard.interested[things[0].id] = {story.actor("resident05").id}
     code = story.post("D1", things)
-    told = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/notices/{code}")).all()
-    assert list(told) == [story.actor("resident05").id]
+    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/notices/{code}")).all()
+    assert list(notified) == [story.actor("resident05").id]
 
 
 def test_a_rule_pack_found_wrong_goes_on_notice_again(story):
     story.code = "FT-LH-2026-C1"
     story.things = [story.cycle.ref]
     take_part(story, "officer2", story.cycle.ref)  # `officer` opened it
-    made = file(story, about=None)
-    assert made.office == "panel"
-    panel = panelists(story, made)
-    story.do(objection_deciding.acknowledge, panel[0], again(made))
+    filed = file(story, about=None)
+    assert filed.office == "panel"
+    panel = panelists(story, filed)
+    story.do(objection_deciding.acknowledge, panel[0], again(filed))
     for login in panel[:2]:
-        story.do(objection_deciding.vote, login, again(made), "fact", "金额单位写错")
+        story.do(objection_deciding.vote, login, again(filed), "fact", "金额单位写错")
     again_posted = story.notice("FT-LH-2026-C1.2")
     assert queries.entry_of(again_posted).supersedes == story.notice("FT-LH-2026-C1").log_index
 

@@ -33,14 +33,14 @@ def case(story, heard):
     things = story.subjects(2)
     heard.interested[things[0].id] = {story.actor("resident05").id}
     story.code = story.post("D1", things)
-    said = Said(things[0], WORDS, shielded=True)
-    story.made = story.do(objections.file_objection, "resident01", story.notice(story.code), said)
+    details = Said(things[0], WORDS, shielded=True)
+    story.made = story.do(objections.file_objection, "resident01", story.notice(story.code), details)
     return story
 
 
 def handler(story):
-    one = db.session.get_one(Objection, story.made.id, populate_existing=True)
-    return next(n for n in ("officer", "officer2", "district") if story.actor(n).id == one.handler_id)
+    objection = db.session.get_one(Objection, story.made.id, populate_existing=True)
+    return next(n for n in ("officer", "officer2", "district") if story.actor(n).id == objection.handler_id)
 
 
 def secrets(story):
@@ -120,32 +120,38 @@ def test_after_an_appeal_the_former_handler_knows_no_more(case, client):
 
 def test_what_was_said_at_the_counter_is_read_by_its_handler_and_by_no_worker(story, client):
     code = story.post("D1", story.subjects(1))
-    said = Said(None, WORDS, shielded=True, affected="我住三号楼对面")
-    story.made = story.do(objections.enter_objection, "worker1", story.notice(code), said, "王小明", "", None)
+    details = Said(None, WORDS, shielded=True, affected="我住三号楼对面")
+    story.made = story.do(
+        objections.enter_objection, "worker1", story.notice(code), details, "王小明", "", None
+    )
     for login in ("worker1", "worker2", handler(story)):
         visit(client, login)
         page = client.get(f"/objections/{story.made.code}").text
         helps = login.startswith("worker")
-        assert (WORDS in page, said.affected in page, "撤回这件异议" in page) == (not helps, not helps, helps)
+        assert (WORDS in page, details.affected in page, "撤回这件异议" in page) == (
+            not helps,
+            not helps,
+            helps,
+        )
 
 
 @pytest.mark.parametrize("channel", ["counter", "letter"])
 def test_a_worker_who_enters_the_same_for_them_is_not_told_of_it(story, client, channel):
     code = story.post("D1", story.subjects(1))
-    said = Said(None, WORDS, shielded=True)
-    made = story.do(objections.file_objection, "resident01", story.notice(code), said)
+    details = Said(None, WORDS, shielded=True)
+    filed = story.do(objections.file_objection, "resident01", story.notice(code), details)
     typed = {"about": "procedure", "text": "信里这样写", "channel": channel, "box_on": "2026-03-02"}
     visit(client, "worker1")
-    resident = people.entry_of(made.person_id).code
+    resident = people.entry_of(filed.person_id).code
     answer = client.post(f"/notices/{code}/enter", data={**typed, "resident": resident})
     assert answer.status_code == 409
-    assert (made.code in answer.text, "提过" in answer.text, typed["text"] in answer.text) == (
+    assert (filed.code in answer.text, "提过" in answer.text, typed["text"] in answer.text) == (
         False,
         False,
         True,
     )
     visit(client, "resident01")
-    assert f"已经提过异议{made.code}" in client.post(f"/notices/{code}/object", data=typed).text
+    assert f"已经提过异议{filed.code}" in client.post(f"/notices/{code}/object", data=typed).text
 
 
 def test_their_form_says_what_a_worker_can_tell_by_that_refusal(story, client):
@@ -177,11 +183,13 @@ def test_log_letters_and_journal_do_not_tell(case):
     case.do(deciding.decide, first, case.made, "rejected", "查过了，不成立。")
     db.session.rollback()
     hidden = secrets(case)
-    told = [p.body.decode(errors="replace") for p in db.session.scalars(select(ContentPart)) if p.body]
-    told += [e.entry.decode() + e.sentence_facts for e in db.session.scalars(select(LogEntry))]
-    told += [letter.facts for letter in db.session.scalars(select(Letter))]
-    told += [row.facts for row in db.session.scalars(select(JournalEntry))]
-    assert [s for s in hidden for text in told if s in text] == []
+    stored_texts = [
+        p.body.decode(errors="replace") for p in db.session.scalars(select(ContentPart)) if p.body
+    ]
+    stored_texts += [e.entry.decode() + e.sentence_facts for e in db.session.scalars(select(LogEntry))]
+    stored_texts += [notification.facts for notification in db.session.scalars(select(Letter))]
+    stored_texts += [row.facts for row in db.session.scalars(select(JournalEntry))]
+    assert [s for s in hidden for text in stored_texts if s in text] == []
 
 
 @pytest.mark.each_database
@@ -205,8 +213,8 @@ def test_the_auditors_journal_names_no_shielded_objector_and_unmasks_none(case, 
 def test_nor_does_the_lot_for_the_panel_that_their_objection_needs(story, heard, client):
     [thing] = story.subjects(1)
     heard.interested[thing.id] = {story.actor(login).id for login in ("officer", "officer2", "district")}
-    notice, said = story.notice(story.post("D1", [thing])), Said(thing, WORDS, shielded=True)
-    assert story.do(objections.file_objection, "resident01", notice, said).office == "panel"
+    notice, details = story.notice(story.post("D1", [thing])), Said(thing, WORDS, shielded=True)
+    assert story.do(objections.file_objection, "resident01", notice, details).office == "panel"
     number = db.session.scalars(select(JournalEntry.id).filter_by(act="lot.prepare")).one()
     visit(client, "auditor")
     for address in ("/audit/journal?act=lot.", f"/audit/journal/{number}"):
@@ -229,14 +237,14 @@ def test_no_message_to_the_objector_says_that_they_objected(case):
 @pytest.mark.parametrize("shielded", [True, False])
 def test_an_appeal_has_its_receipt_as_private_as_the_objection(story, client, by, shielded):
     notice, objector = story.notice(story.post("D1", story.subjects(1))), story.actor("resident01").id
-    said = Said(None, WORDS, shielded=shielded)
+    details = Said(None, WORDS, shielded=shielded)
     with begin_write() as now:
-        made = story.made = objections.enter_objection(
-            story.actor("worker1"), notice, said, "", "", None, now, person_id=objector
+        filed = story.made = objections.enter_objection(
+            story.actor("worker1"), notice, details, "", "", None, now, person_id=objector
         )
-    story.do(deciding.acknowledge, handler(story), made)
-    story.do(deciding.decide, handler(story), made, "rejected", "查过了，不成立。")
-    story.do(objections.appeal, by, made, "不服")
+    story.do(deciding.acknowledge, handler(story), filed)
+    story.do(deciding.decide, handler(story), filed, "rejected", "查过了，不成立。")
+    story.do(objections.appeal, by, filed, "不服")
     visit(client, "resident01")
     assert "申请复核已登记" in client.get("/letters").text
     theirs = select(Letter.facts).filter_by(person_id=objector, msgid=notifications.APPEALED)
@@ -249,14 +257,15 @@ def test_no_message_to_the_objector_names_the_notice_that_ends_or_lasts_longer(c
     with begin_write() as now:
         notifications.extended(case.notice(case.code), "outage", now)
 
-    def told(login):
+    def notifications_of(login):
         theirs = select(Letter.facts).filter_by(person_id=case.actor(login).id, url=f"/notices/{case.code}")
         return [json.loads(facts) for facts in db.session.scalars(theirs) if '"ends"' in facts]
 
-    assert [(one.get("private"), one.get("due") == one["ends"]) for one in told("resident01")] == [
-        (True, True)
-    ] * 2
-    assert [one.get("private") for one in told("resident05")] == [None] * 2
+    assert [
+        (payload.get("private"), payload.get("due") == payload["ends"])
+        for payload in notifications_of("resident01")
+    ] == [(True, True)] * 2
+    assert [payload.get("private") for payload in notifications_of("resident05")] == [None] * 2
 
 
 def test_every_address_of_the_house_is_looked_at(app):

@@ -33,13 +33,13 @@ def d1(story):
     return story
 
 
-def file(story, login="resident01", about=0, **said):
+def file(story, login="resident01", about=0, **details):
     target = None if about is None else story.things[about]
-    made = story.do(
-        objections.file_objection, login, story.notice(story.code), Said(target, "没有征求意见", **said)
+    filed = story.do(
+        objections.file_objection, login, story.notice(story.code), Said(target, "没有征求意见", **details)
     )
     story.clock.forward(timedelta(seconds=1))
-    return made
+    return filed
 
 
 def sign_in(client, login):
@@ -47,8 +47,8 @@ def sign_in(client, login):
     client.post("/sign-in", data={"login": login, "password": PASSWORD, "next": ""})
 
 
-def handler(story, made):
-    return next(n for n in ("officer", "officer2", "district") if story.actor(n).id == made.handler_id)
+def handler(story, filed):
+    return next(n for n in ("officer", "officer2", "district") if story.actor(n).id == filed.handler_id)
 
 
 def test_what_belongs_together_comes_to_one_handler(d1):
@@ -69,7 +69,7 @@ def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard,
     page = client.get(f"/objections/{same[0].code}").get_data(as_text=True)
     assert "可以一起答复" in page
     address = f"/objections/{same[0].code}/together"
-    codes = [one.code for one in same]
+    codes = [objection.code for objection in same]
     assert client.post(f"{address}/acknowledge", data={"chosen": [*codes, apart.code]}).status_code == 303
     page = client.get(address).get_data(as_text=True)
     assert "是同一人提的" in page
@@ -84,8 +84,8 @@ def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard,
     assert states == {**dict.fromkeys(codes, "upheld"), apart.code: "acknowledged"}
     assert set(heard.upheld) == {(d1.things[0].id, d1.code, "substance")}
     assert len(heard.upheld) == 3  # shown twice, done once
-    told = db.session.scalars(select(Letter.person_id).where(Letter.msgid == words.UPHELD)).all()
-    assert sorted(told) == sorted(one.person_id for one in same)
+    notified = db.session.scalars(select(Letter.person_id).where(Letter.msgid == words.UPHELD)).all()
+    assert sorted(notified) == sorted(objection.person_id for objection in same)
     decided = db.session.scalars(select(LogEntry).where(LogEntry.kind == "objection.decided")).all()
     assert len(decided) == 3
 
@@ -93,30 +93,30 @@ def test_one_answer_to_many_each_its_own_record_and_what_follows_once(d1, heard,
 @pytest.mark.each_database
 @pytest.mark.parametrize("shielded", [(True, False), (False, True)])
 def test_a_named_objection_does_not_tell_whose_a_shielded_one_is(d1, client, shielded):
-    made = [
+    filed = [
         file(d1, shielded=shielded[0]),
         file(d1, "resident02"),
         file(d1, about=1, shielded=shielded[1]),
     ]
-    sign_in(client, handler(d1, made[0]))
-    page = client.get(f"/objections/{made[0].code}/together").text
+    sign_in(client, handler(d1, filed[0]))
+    page = client.get(f"/objections/{filed[0].code}/together").text
     assert "是同一人提的" not in page
-    places = [page.index(f'value="{one.code}"') for one in made]
+    places = [page.index(f'value="{objection.code}"') for objection in filed]
     assert places == sorted(places)
 
 
 def test_only_its_handler_sees_them_together(d1, client):
-    made = file(d1)
-    others = {"officer", "officer2"} - {handler(d1, made)}
+    filed = file(d1)
+    others = {"officer", "officer2"} - {handler(d1, filed)}
     for login in (*others, "worker1", "resident01", "admin", "auditor"):
         sign_in(client, login)
-        assert client.get(f"/objections/{made.code}/together").status_code == 403
-        answer = client.post(f"/objections/{made.code}/together", data={"chosen": made.code, **ANSWER})
+        assert client.get(f"/objections/{filed.code}/together").status_code == 403
+        answer = client.post(f"/objections/{filed.code}/together", data={"chosen": filed.code, **ANSWER})
         assert answer.status_code == 403
         if login in others:  # as when it was handed to a colleague while they wrote
             assert f"readonly>{ANSWER['answer']}</textarea>" in answer.text
-    sign_in(client, handler(d1, made))
-    answer = client.post(f"/objections/{made.code}/together", data=ANSWER)
+    sign_in(client, handler(d1, filed))
+    answer = client.post(f"/objections/{filed.code}/together", data=ANSWER)
     assert answer.status_code == 422
     assert "还没有勾选" in answer.get_data(as_text=True)
 
@@ -129,8 +129,8 @@ def test_the_first_is_never_refused_and_the_sixth_of_a_day_is(d1):
     assert caught.value.refusal.code == "too_many_today"
     assert file(d1, "resident02").state == "received"  # anybody else
     other = d1.post("E6", d1.subjects(1, first=60))
-    made = d1.do(objections.file_objection, "resident01", d1.notice(other), Said(None, "另一份"))
-    assert made.state == "received"  # the first to another notice
+    filed = d1.do(objections.file_objection, "resident01", d1.notice(other), Said(None, "另一份"))
+    assert filed.state == "received"  # the first to another notice
     d1.clock.forward(timedelta(days=1))
     assert file(d1, about=5).state == "received"
 
@@ -141,26 +141,26 @@ def test_the_list_is_public_with_codes_states_dates_and_outcomes_and_no_names(d1
     first, second = file(d1), file(d1, "resident02", about=1, shielded=True)
     d1.do(objections.withdraw, "resident02", second)
     page = client.get("/c/FT-LH/objections").get_data(as_text=True)
-    for said in (first.code, second.code, "FT-LH-2026-001", "现在有 1 件异议正在办理", "提出人已撤回"):
-        assert said in page
+    for expected in (first.code, second.code, "FT-LH-2026-001", "现在有 1 件异议正在办理", "提出人已撤回"):
+        assert expected in page
     for login in ("resident01", "resident02"):
         assert d1.actor(login).name not in page
     assert objection_queries.counts("QH/FT/") == {"received": 1, "withdrawn": 1}
 
 
 def test_a_slip_for_the_objector_also_without_an_account(d1, client):
-    said = Said(d1.things[0], "口头说的", affected="住对面")
-    made = d1.do(
-        objections.enter_objection, "worker1", d1.notice(d1.code), said, "王小明", "13800000001", None
+    details = Said(d1.things[0], "口头说的", affected="住对面")
+    filed = d1.do(
+        objections.enter_objection, "worker1", d1.notice(d1.code), details, "王小明", "13800000001", None
     )
     sign_in(client, "worker1")
-    page = client.get(f"/objections/{made.code}/slip").get_data(as_text=True)
-    assert made.code in page
+    page = client.get(f"/objections/{filed.code}/slip").get_data(as_text=True)
+    assert filed.code in page
     assert "24:00" in page
     assert "王小明" not in page
     for login in ("resident02", "officer", "admin"):
         sign_in(client, login)
-        assert client.get(f"/objections/{made.code}/slip").status_code == 403
+        assert client.get(f"/objections/{filed.code}/slip").status_code == 403
     own = file(d1)
     sign_in(client, "resident01")
     assert client.get(f"/objections/{own.code}/slip").status_code == 200
@@ -168,37 +168,37 @@ def test_a_slip_for_the_objector_also_without_an_account(d1, client):
 
 @pytest.mark.each_database
 def test_twenty_together_take_as_many_questions_as_two(d1):
-    def asked(made):
-        by = d1.actor(handler(d1, made[0]))
+    def count_selects(filed):
+        by = d1.actor(handler(d1, filed[0]))
         with counted() as statements:
             with begin_write() as now:
-                deciding.acknowledge_together(by, made, now)
+                deciding.acknowledge_together(by, filed, now)
             with begin_write() as now:
-                deciding.decide_together(by, made, "rejected", "没有根据。", now)
-        assert {(one.state, one.outcome) for one in made} == {("rejected", "rejected")}
+                deciding.decide_together(by, filed, "rejected", "没有根据。", now)
+        assert {(objection.state, objection.outcome) for objection in filed} == {("rejected", "rejected")}
         own = (
             "FROM objection WHERE objection.id =",
             "FROM log_node",
         )  # read again after each act; the tree's edge
         return sum(
-            one.startswith("SELECT") and not any(part in " ".join(one.split()) for part in own)
-            for one in statements
+            statement.startswith("SELECT") and not any(part in " ".join(statement.split()) for part in own)
+            for statement in statements
         )
 
-    two = asked([file(d1, f"resident{n:02d}") for n in (1, 2)])
-    assert asked([file(d1, f"resident{n:02d}", about=1) for n in range(3, 23)]) <= two
+    two = count_selects([file(d1, f"resident{n:02d}") for n in (1, 2)])
+    assert count_selects([file(d1, f"resident{n:02d}", about=1) for n in range(3, 23)]) <= two
     for kind in ("objection.acknowledged", "objection.decided"):
         assert len(db.session.scalars(select(LogEntry.index).where(LogEntry.kind == kind)).all()) == 22
 
 
 def test_who_answers_together_reads_why_it_was_appealed(d1, client):
-    made = file(d1, affected="就住在楼上")
-    first = d1.actor(handler(d1, made))
+    filed = file(d1, affected="就住在楼上")
+    first = d1.actor(handler(d1, filed))
     with begin_write() as now:
-        deciding.acknowledge_together(first, [made], now)
-        deciding.decide_together(first, [made], "rejected", "没有根据。", now)
-    d1.do(objections.appeal, "resident01", made, "签名表上没有三号楼")
-    sign_in(client, handler(d1, made))
-    page = client.get(f"/objections/{made.code}/together").text
+        deciding.acknowledge_together(first, [filed], now)
+        deciding.decide_together(first, [filed], "rejected", "没有根据。", now)
+    d1.do(objections.appeal, "resident01", filed, "签名表上没有三号楼")
+    sign_in(client, handler(d1, filed))
+    page = client.get(f"/objections/{filed.code}/together").text
     assert "签名表上没有三号楼" in page
     assert "就住在楼上" in page

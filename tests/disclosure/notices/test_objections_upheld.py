@@ -63,19 +63,19 @@ def newest(subject: Subject, kind: str) -> Notice:
 def uphold(actor: Callable[[str], object], subject: Subject, kind: str, outcome: str) -> Objection:
     """Filed, taken up and upheld by whoever the program found; the notice it was against stays as it was."""
     with begin_write() as now:
-        made = objection_actions.file_objection(
+        filed = objection_actions.file_objection(
             actor(OBJECTOR), newest(subject, kind), Said(subject, "这里不对"), now
         )
-    assert made.office == "officer", "somebody without part is there"
-    login = next(n for n in ("officer", "officer2", "district") if actor(n).person_id == made.handler_id)
+    assert filed.office == "officer", "somebody without part is there"
+    login = next(n for n in ("officer", "officer2", "district") if actor(n).person_id == filed.handler_id)
     with begin_write() as now:
-        objection_deciding.acknowledge(actor(login), made, now)
+        objection_deciding.acknowledge(actor(login), filed, now)
     with begin_write() as now:
-        objection_deciding.decide(actor(login), made, outcome, ANSWER, now)
-    assert made.state == "upheld"
-    told = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/objections/{made.code}"))
-    assert made.person_id in set(told)
-    return made
+        objection_deciding.decide(actor(login), filed, outcome, ANSWER, now)
+    assert filed.state == "upheld"
+    notified = db.session.scalars(select(Letter.person_id).where(Letter.url == f"/objections/{filed.code}"))
+    assert filed.person_id in set(notified)
+    return filed
 
 
 def corrected(subject: Subject, kind: str, before: Notice) -> dict:
@@ -156,30 +156,30 @@ def test_two_of_fact_upheld_one_after_the_other_do_not_correct_the_same_twice(pr
     """The same answer again corrects nothing new; another one corrects the correction, and says what."""
     proposal = on_d1(proposing)
     before = newest(proposal.ref, "D1")
-    made = []
+    filed = []
     for who in ("resident25", "resident26"):
         with begin_write() as now:
-            said = Said(proposal.ref, "这里不对")
-            made.append(objection_actions.file_objection(proposing.as_(who), before, said, now))
-    codes = [one.code for one in made]
+            details = Said(proposal.ref, "这里不对")
+            filed.append(objection_actions.file_objection(proposing.as_(who), before, details, now))
+    codes = [objection.code for objection in filed]
     for code, answer in zip(codes, (ANSWER, second), strict=True):
         decide_by_whoever_may(proposing, code, answer)
     again = [n for n in queries.of_subject(proposal.id) if n.kind == "D1" and n.id > before.id]
     entries = [queries.entry_of(n) for n in again]
-    said_now = [(page_queries.facts_of(page_queries.parts(e)) or {})["correction"] for e in entries]
-    assert said_now == ([ANSWER] if second.strip() == ANSWER else [ANSWER, OTHER])
+    correction_texts = [(page_queries.facts_of(page_queries.parts(e)) or {})["correction"] for e in entries]
+    assert correction_texts == ([ANSWER] if second.strip() == ANSWER else [ANSWER, OTHER])
     assert [e.supersedes for e in entries] == [before.log_index, again[0].log_index][: len(entries)]
 
 
 def object_twice_before_a_new_log(actor: Callable[[str], object], subject: Subject, kind: str) -> list[str]:
     with begin_write() as now:
-        notice, said = newest(subject, kind), Said(subject, "这里不对")
-        made = [
-            objection_actions.file_objection(actor(who), notice, said, now).code
+        notice, details = newest(subject, kind), Said(subject, "这里不对")
+        codes = [
+            objection_actions.file_objection(actor(who), notice, details, now).code
             for who in ("resident25", "resident26")
         ]
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
-    return made
+    return codes
 
 
 @pytest.mark.each_database
@@ -202,19 +202,19 @@ def test_an_award_corrected_again_in_the_next_log_is_still_what_its_first_correc
     """So an objection to that one still bears on the award."""
     subject = on_e1(works)
     with begin_write() as now:
-        first, said = newest(subject, "E1"), Said(subject, "这里不对")
-        made = [
-            objection_actions.file_objection(works.as_(f"resident{n}"), first, said, now) for n in (25, 26)
+        first, details = newest(subject, "E1"), Said(subject, "这里不对")
+        filed = [
+            objection_actions.file_objection(works.as_(f"resident{n}"), first, details, now) for n in (25, 26)
         ]
-    decide(works, made[0], "fact")
+    decide(works, filed[0], "fact")
     second = newest(subject, "E1")
     with begin_write() as now:
         log_actions.succeed(CLOCK_ACTOR, current_log(), "lost_key", None, "example.org", now)
     works.clock.forward(timedelta(minutes=1))
-    decide(works, made[1], "fact", OTHER)
+    decide(works, filed[1], "fact", OTHER)
     third = newest(subject, "E1")
     assert third.number == 3
-    assert [corrections.corrected_by(one, subject.id) for one in (first, second, third)] == [
+    assert [corrections.corrected_by(notice, subject.id) for notice in (first, second, third)] == [
         third,
         third,
         None,
@@ -224,13 +224,13 @@ def test_an_award_corrected_again_in_the_next_log_is_still_what_its_first_correc
 def decide_by_whoever_may(story: Proposing, code: str, answer: str) -> None:
     """Who upheld one has acted on the thing and decides no other: that one waits for the next office."""
     for _ in range(30):
-        one = objection_queries.find(code).objection
-        login = next((n for n in OFFICERS if story.as_(n).person_id == one.handler_id), None)
-        if login and story.as_(login).id not in objection_handling.barred(one, [story.as_(login).id]):
+        objection = objection_queries.find(code).objection
+        login = next((n for n in OFFICERS if story.as_(n).person_id == objection.handler_id), None)
+        if login and story.as_(login).id not in objection_handling.barred(objection, [story.as_(login).id]):
             with begin_write() as now:
-                objection_deciding.acknowledge(story.as_(login), one, now)
+                objection_deciding.acknowledge(story.as_(login), objection, now)
             with begin_write() as now:
-                objection_deciding.decide(story.as_(login), one, "fact", answer, now)
+                objection_deciding.decide(story.as_(login), objection, "fact", answer, now)
             return
         story.pass_days(1)
     raise AssertionError("nobody may decide it")
@@ -263,12 +263,12 @@ def test_d1_and_d2_substance_want_another_version_and_everything_anew(proposing,
     better = replace(TEXT, wish="装两张座椅，靠墙放。", estimate=Money.yuan(9_000))
     with begin_write() as now:
         text_actions.amend(proposing.as_("resident01"), proposals.by_id(proposal.id), better, now)
-    one = proposals.by_id(proposal.id)
-    assert (one.version, proposals.rerun_pending(one.id)) == (2, False)
+    amended = proposals.by_id(proposal.id)
+    assert (amended.version, proposals.rerun_pending(amended.id)) == (2, False)
     if kind == "D1":
         assert newest(proposal.ref, "D1").number == 2
     else:
-        assert deliberations.blocked(one) == "no_opinion"  # opinion and vote anew
+        assert deliberations.blocked(amended) == "no_opinion"  # opinion and vote anew
 
 
 @pytest.mark.parametrize(("kind", "begin"), [("D1", on_d1), ("D2", on_d2)])
@@ -288,8 +288,8 @@ def test_a_version_owed_has_an_end(proposing, kind, begin):
     tick(proposing.app)
     db.session.rollback()
     assert proposals.by_id(proposal.id).state == "lapsed"
-    said = db.session.scalars(select(LogEntry.sentence).where(LogEntry.subject_id == proposal.id)).all()
-    assert said.count(STEPPED["expire"]) == 1
+    sentences = db.session.scalars(select(LogEntry.sentence).where(LogEntry.subject_id == proposal.id)).all()
+    assert sentences.count(STEPPED["expire"]) == 1
     page = proposing.app.test_client().get(f"/proposals/{proposal.code}").text
     assert "到期没有新的文本，提案失效" in page
     assert "随这一批" not in page
@@ -331,10 +331,10 @@ def test_d3_procedure_voids_the_round_and_it_is_held_again(inside, clock, founde
 
 @pytest.fixture
 def works(inside, clock, founded) -> Works:
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made
+    scenario = Works(inside, clock, founded)
+    scenario.begin()
+    scenario.oversee()
+    return scenario
 
 
 def on_e1(works: Works) -> Subject:
@@ -353,9 +353,9 @@ def on_e3(works: Works) -> Subject:
 def on_e6(works: Works) -> Subject:
     works.to_execution()
     with begin_write() as now:
-        words = (Money.yuan(1_700), 0, True, "加一张")
-        one = projects.milestone(works.project.id, 2)
-        variation_actions.propose_variation(works.as_("worker1"), works.project, one, *words, now)
+        terms = (Money.yuan(1_700), 0, True, "加一张")
+        milestone = projects.milestone(works.project.id, 2)
+        variation_actions.propose_variation(works.as_("worker1"), works.project, milestone, *terms, now)
     with begin_write() as now:
         variation_actions.variation_decided(works.project, True, works.as_("moderator"), now)
     with begin_write() as now:
@@ -370,11 +370,11 @@ BEGUN = {"E1": on_e1, "E3": on_e3, "E6": on_e6}
 def test_a_wrong_fact_about_a_project_is_corrected_and_posted_again(works, kind):
     subject = BEGUN[kind](works)
     before, state = newest(subject, kind), works.project.state
-    said = page_queries.facts_of(page_queries.parts(queries.entry_of(before)))
+    original_facts = page_queries.facts_of(page_queries.parts(queries.entry_of(before)))
     uphold(works.as_, subject, kind, "fact")
     facts = corrected(subject, kind, before)
     assert {k: v for k, v in facts.items() if k not in ("correction", "notice", "period")} == {
-        k: v for k, v in (said or {}).items() if k not in ("notice", "period")
+        k: v for k, v in (original_facts or {}).items() if k not in ("notice", "period")
     }
     assert works.project.state == state
     works.pass_days(16)
@@ -408,12 +408,12 @@ def test_e3_procedure_is_accepted_again(works):
     assert works.project.state == "acceptance"  # the old notice opens nothing
 
 
-def decide(works: Works, made: Objection, outcome: str, answer: str = ANSWER) -> None:
-    login = next(n for n in ("officer", "officer2", "district") if works.as_(n).person_id == made.handler_id)
+def decide(works: Works, filed: Objection, outcome: str, answer: str = ANSWER) -> None:
+    login = next(n for n in ("officer", "officer2", "district") if works.as_(n).person_id == filed.handler_id)
     with begin_write() as now:
-        objection_deciding.acknowledge(works.as_(login), made, now)
+        objection_deciding.acknowledge(works.as_(login), filed, now)
     with begin_write() as now:
-        objection_deciding.decide(works.as_(login), made, outcome, answer, now)
+        objection_deciding.decide(works.as_(login), filed, outcome, answer, now)
 
 
 @pytest.mark.parametrize("outcome", ["substance", "procedure"])
@@ -429,10 +429,10 @@ def test_e6_is_void_and_costs_nothing(works, outcome):
 def test_rejected_changes_nothing_and_the_gate_opens_after_the_time_to_appeal(works):
     subject = on_e3(works)
     with begin_write() as now:
-        made = objection_actions.file_objection(
+        filed = objection_actions.file_objection(
             works.as_(OBJECTOR), newest(subject, "E3"), Said(subject, "不对"), now
         )
-    decide(works, made, "rejected")
+    decide(works, filed, "rejected")
     assert works.project.state == "accepted"
     gate_refuses(subject, "E3", "notice_running")
     works.pass_days(16)

@@ -19,7 +19,7 @@ def test_an_answer_that_was_not_read_is_neither_accepted_nor_appealed(story) -> 
     visits.sends("resident01", f"{at}/appeal", text="请复核。")
     visits.decides(visits.takes_up(at), "rejected")
     assert TOLD in visits.presses("resident01", old, "/accept", 409).text
-    told = visits.presses("resident01", old, "/appeal", 409, text="还是不同意。")
-    assert TOLD in told.text
-    visits.presses("resident01", told, "/accept")
+    refreshed = visits.presses("resident01", old, "/appeal", 409, text="还是不同意。")
+    assert TOLD in refreshed.text
+    visits.presses("resident01", refreshed, "/accept")
     assert queries.find(at.rpartition("/")[2]).objection.state == "settled"

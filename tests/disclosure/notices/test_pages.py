@@ -26,14 +26,14 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 @pytest.fixture
 def statements(inside):
-    said: list[str] = []
+    executed: list[str] = []
 
     def note(connection, cursor, statement, parameters, context, many):
         if not statement.startswith(("BEGIN", "PRAGMA")):
-            said.append(statement)
+            executed.append(statement)
 
     event.listen(db.engine, "before_cursor_execute", note)
-    yield said
+    yield executed
     event.remove(db.engine, "before_cursor_execute", note)
 
 
@@ -66,7 +66,7 @@ def test_a_notice_says_what_until_when_and_how(story, client):
     subjects = story.subjects(2)
     code = story.post("D1", subjects, **FACTS)
     page = client.get(f"/notices/{code}").get_data(as_text=True)
-    for said in (
+    for expected in (
         "提议公开",
         "测试公示",
         "楼道灯",
@@ -80,7 +80,7 @@ def test_a_notice_says_what_until_when_and_how(story, client):
         "没有收到异议",
         "莲花路 18 号",
     ):
-        assert said in page, said
+        assert expected in page, expected
     assert "{&#34;" not in page.split("核对")[0]
 
 
@@ -93,8 +93,8 @@ def test_facts_of_a_rooms_own_never_pass_for_the_period(story, client):
 
 def test_the_rule_pack_shows_guidance_and_defaults(story, client):
     page = client.get("/notices/FT-LH-2026-C1").get_data(as_text=True)
-    for said in ("实施细则公示", "年度资金", "¥2,000,000.00", "公开的政府指引", "系统默认"):
-        assert said in page, said
+    for expected in ("实施细则公示", "年度资金", "¥2,000,000.00", "公开的政府指引", "系统默认"):
+        assert expected in page, expected
 
 
 COUNTED_PATHS = [
@@ -130,14 +130,14 @@ def test_pages_cost_the_same_however_much_there_is(story, app, statements):
     code = story.post("D1", story.subjects(5), **FACTS)
     notice = story.notice(code)
     story.do(objection_actions.file_objection, "resident01", notice, Said(None, "程序不对"))
-    lot = prepared(story)
-    urls = [path.format(code=code, lot=lot.code) for path in COUNTED_PATHS]
+    draw = prepared(story)
+    urls = [path.format(code=code, lot=draw.code) for path in COUNTED_PATHS]
     sign_due(story.app)
     make_due(story.app)
     first = asked(app.test_client(), 8)
     for n in range(2, 9):
-        one = Said(objection_queries_subject(notice.id, n % 5 + 1), "不同意")
-        story.do(objection_actions.file_objection, f"resident{n:02d}", notice, one)
+        details = Said(objection_queries_subject(notice.id, n % 5 + 1), "不同意")
+        story.do(objection_actions.file_objection, f"resident{n:02d}", notice, details)
     sign_due(story.app)
     assert asked(app.test_client(), 8) == first
     signed_in = app.test_client()
@@ -166,9 +166,9 @@ def test_objecting_on_the_web_keeps_what_was_typed(story, client):
     form = {"about": "FT-LH-2026-001", "text": ""}
     assert client.post(f"/notices/{code}/object", data=form).status_code == 422
     form["text"] = "金额算错了，应为一万元"
-    made = client.post(f"/notices/{code}/object", data=form)
-    assert made.status_code == 303
-    assert made.headers["Location"] == f"/objections/{code}-O1"
+    response = client.post(f"/notices/{code}/object", data=form)
+    assert response.status_code == 303
+    assert response.headers["Location"] == f"/objections/{code}-O1"
     again = client.post(f"/notices/{code}/object", data=form)
     assert again.status_code == 409
     page = again.get_data(as_text=True)
@@ -181,8 +181,8 @@ def test_objecting_on_the_web_keeps_what_was_typed(story, client):
 
 def test_the_public_sees_neither_text_nor_a_shielded_name(story, client, app):
     code = story.post("D1", story.subjects(1), **FACTS)
-    said = Said(None, "这段话只给办理人看", shielded=True)
-    story.do(objection_actions.file_objection, "resident01", story.notice(code), said)
+    details = Said(None, "这段话只给办理人看", shielded=True)
+    story.do(objection_actions.file_objection, "resident01", story.notice(code), details)
     page = client.get(f"/objections/{code}-O1").get_data(as_text=True)
     assert "这段话只给办理人看" not in page
     assert "不公开" in page
@@ -192,11 +192,11 @@ def test_the_public_sees_neither_text_nor_a_shielded_name(story, client, app):
 
 def test_a_handler_acknowledges_looks_and_decides_in_the_browser(story, client, heard):
     code = story.post("D1", story.subjects(1), **FACTS)
-    said = Said(None, "程序不对", shielded=True)
-    made = story.do(objection_actions.file_objection, "resident01", story.notice(code), said)
-    login = next(n for n in ("officer", "officer2") if story.actor(n).id == made.handler_id)
+    details = Said(None, "程序不对", shielded=True)
+    filed = story.do(objection_actions.file_objection, "resident01", story.notice(code), details)
+    login = next(n for n in ("officer", "officer2") if story.actor(n).id == filed.handler_id)
     sign_in(client, login)
-    at = f"/objections/{made.code}"
+    at = f"/objections/{filed.code}"
     assert "受理这件异议" in client.get(at).get_data(as_text=True)
     assert client.post(f"{at}/acknowledge").status_code == 303
     seen = client.post(f"{at}/identity").get_data(as_text=True)
@@ -282,22 +282,22 @@ def test_an_empty_place_says_what_comes(story, client):
 
 
 def test_proofs_convince_an_independent_reader(story, client):
-    one = story.subjects(1)
+    subjects = story.subjects(1)
     for _ in range(5):
-        story.post("D1", one)
+        story.post("D1", subjects)
     story.tick()
     size = client.get("/log").json[0]["size"]
     for index in range(size):
-        told = client.get(f"/log/QH/proof/inclusion?index={index}&size={size}").json
+        response = client.get(f"/log/QH/proof/inclusion?index={index}&size={size}").json
         entry = client.get(f"/disclosures/QH/{index}.json").json
-        assert tree.leaf_hash(entry["entry"].encode()).hex() == told["leaf"]
-        proof = [bytes.fromhex(h) for h in told["proof"]]
-        leaf, root = bytes.fromhex(told["leaf"]), bytes.fromhex(told["root"])
+        assert tree.leaf_hash(entry["entry"].encode()).hex() == response["leaf"]
+        proof = [bytes.fromhex(h) for h in response["proof"]]
+        leaf, root = bytes.fromhex(response["leaf"]), bytes.fromhex(response["root"])
         assert tree.verify_inclusion(leaf, index, size, proof, root)
     for old in range(1, size + 1):
-        told = client.get(f"/log/QH/proof/consistency?from={old}&to={size}").json
-        proof = [bytes.fromhex(h) for h in told["proof"]]
-        roots = bytes.fromhex(told["from_root"]), bytes.fromhex(told["to_root"])
+        response = client.get(f"/log/QH/proof/consistency?from={old}&to={size}").json
+        proof = [bytes.fromhex(h) for h in response["proof"]]
+        roots = bytes.fromhex(response["from_root"]), bytes.fromhex(response["to_root"])
         assert tree.verify_consistency(old, size, *roots, proof)
     for wrong in ("index=999", "index=0&size=0", "index=x", "index=-1", "index=1&size=1", ""):
         assert client.get(f"/log/QH/proof/inclusion?{wrong}").status_code == 422, wrong
@@ -306,8 +306,8 @@ def test_proofs_convince_an_independent_reader(story, client):
 
 
 def test_a_correction_points_both_ways(story, client):
-    one = story.subjects(1)
-    first = story.post("D1", one)
+    subjects = story.subjects(1)
+    first = story.post("D1", subjects)
     from micro_projects.disclosure.notices import actions
     from micro_projects.web.i18n.messages import build_message
 
@@ -316,7 +316,7 @@ def test_a_correction_points_both_ways(story, client):
             story.actor("worker1"),
             "D1",
             story.cycle.subject,
-            one,
+            subjects,
             build_message("更正"),
             now,
             facts={},
@@ -370,21 +370,21 @@ def test_the_desk_lists_what_waits(story, heard):
     from micro_projects.disclosure import desk
 
     code = story.post("D1", story.subjects(1), **FACTS)
-    made = story.do(
+    filed = story.do(
         objection_actions.file_objection, "resident01", story.notice(code), Said(None, "程序不对")
     )
 
     def lines(login):
         return {item.what for item in desk.items(story.actor(login), story.clock.now())}
 
-    handler = next(n for n in ("officer", "officer2") if story.actor(n).id == made.handler_id)
+    handler = next(n for n in ("officer", "officer2") if story.actor(n).id == filed.handler_id)
     assert "张贴公示%(code)s并登记" in lines("worker1")
     assert "受理异议%(code)s" in lines(handler)
     assert "您的异议%(code)s：等待受理" in lines("resident01")
     assert lines("resident02") == set()
     prepared(story)
     assert "录入公开抽签的号码：%(source)s" in lines("worker1")
-    story.do(objection_deciding.acknowledge, handler, made)
+    story.do(objection_deciding.acknowledge, handler, filed)
     assert "答复异议%(code)s" in lines(handler)
     story.at("2026-03-10T09:00+08:00")
     assert "核对公示%(code)s的意见箱" in lines("worker1")

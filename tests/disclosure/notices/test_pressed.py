@@ -123,7 +123,7 @@ def objected(story, heard):
 def handler(story, as_) -> Visitor:
     db.session.rollback()
     logins = ("officer", "officer2", "district")
-    return as_(next(one for one in logins if story.actor(one).id == story.objection.handler_id))
+    return as_(next(login for login in logins if story.actor(login).id == story.objection.handler_id))
 
 
 def test_an_objection_is_withdrawn_once_and_who_waited_for_it_is_told(objected, as_):
@@ -133,8 +133,8 @@ def test_an_objection_is_withdrawn_once_and_who_waited_for_it_is_told(objected, 
         assert "提出人撤回了这件异议" in objector.send(page, "/withdraw").text
     assert done("objection.") == ["receive", "withdraw"]
     assert objected.objection.code not in officer.get("/desk").text
-    for told in (officer, as_("resident02")):
-        assert "由提出人撤回" in told.get("/letters").text
+    for recipient in (officer, as_("resident02")):
+        assert "由提出人撤回" in recipient.get("/letters").text
 
 
 def test_appealed_twice_a_drawn_panel_has_the_last_word(objected, as_):
@@ -148,10 +148,10 @@ def test_appealed_twice_a_drawn_panel_has_the_last_word(objected, as_):
         assert objector.tries(here, "/appeal", text="").status == 422
         page = objector.submit(here, "/appeal", text="没有到现场看过。")
     assert "小组等待抽签" in page.text
-    lot = page.link("/lots/")
+    draw_url = page.link("/lots/")
     objected.at("2026-03-03T22:00+08:00")
     for login in ("worker1", "moderator"):
-        as_(login).submit(lot, "/number", number="305")
+        as_(login).submit(draw_url, "/number", number="305")
     db.session.rollback()
     seated = {seat.person_id for seat in objection_queries.panel(objected.objection)}
     members = (f"council{n:02d}" for n in range(1, 22))
@@ -162,7 +162,7 @@ def test_appealed_twice_a_drawn_panel_has_the_last_word(objected, as_):
     assert "您已经表决" in first.submit(here, "/vote", outcome="rejected", answer="看过现场。").text
     assert "看过现场。" not in second.get(here).text
     page = second.submit(here, "/vote", outcome="rejected", answer="尺寸无误。")
-    assert all(said in page.text for said in ("已办结", "看过现场。", "尺寸无误。"))
+    assert all(expected in page.text for expected in ("已办结", "看过现场。", "尺寸无误。"))
     assert done("objection.")[-5:] == ["seat_panel", "acknowledge", "vote", "vote", "reject_finally"]
     assert objected.objection.code not in third.get("/desk").text
     assert "区里" not in as_("resident01").get("/letters").text

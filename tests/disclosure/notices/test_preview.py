@@ -39,11 +39,11 @@ ANSWER = {"outcome": "rejected", "answer": "查过三家报价，估价合理。
 def case(story):
     """An objection its handler has taken up."""
     story.code = story.post("D1", story.subjects(2))
-    said = Said(None, "写错了")
-    made = story.do(objection_actions.file_objection, "resident01", story.notice(story.code), said)
-    login = next(n for n in ("officer", "officer2") if story.actor(n).id == made.handler_id)
-    story.do(objection_deciding.acknowledge, login, made)
-    story.handler, story.objection = login, made.code
+    details = Said(None, "写错了")
+    filed = story.do(objection_actions.file_objection, "resident01", story.notice(story.code), details)
+    login = next(n for n in ("officer", "officer2") if story.actor(n).id == filed.handler_id)
+    story.do(objection_deciding.acknowledge, login, filed)
+    story.handler, story.objection = login, filed.code
     story.clock.forward(timedelta(minutes=3))
     return story
 
@@ -200,7 +200,7 @@ def test_an_act_that_publishes_nothing_is_simply_done(app):
 
 
 def test_lots_are_not_drawn_for_the_page(app, clock):
-    def told(codes):
+    def pending_entry(codes):
         return WouldPublish(
             "lot.prepared",
             build_message(N_("抽签")),
@@ -213,7 +213,7 @@ def test_lots_are_not_drawn_for_the_page(app, clock):
             clock.now(),
         )
 
-    assert digest_of((told(["a"]),)) == digest_of((told(["b"]),))
+    assert digest_of((pending_entry(["a"]),)) == digest_of((pending_entry(["b"]),))
 
 
 def test_the_digest_covers_everything_that_is_published(clock):
@@ -239,12 +239,12 @@ def test_the_digest_covers_everything_that_is_published(clock):
         "reason_code": "r",
         "supersedes": 3,
     }
-    one = digest_of((WouldPublish(**base),))
+    digest = digest_of((WouldPublish(**base),))
     for name, value in changed.items():
-        assert digest_of((WouldPublish(**(base | {name: value})),)) != one, name
+        assert digest_of((WouldPublish(**(base | {name: value})),)) != digest, name
     later = at + timedelta(seconds=5)
     same = base | {"at": later, "facts": {"x": 1, "at": later.isoformat()}}
-    assert digest_of((WouldPublish(**same),)) == one
+    assert digest_of((WouldPublish(**same),)) == digest
 
 
 def test_the_log_is_not_touched_by_showing(case, reader):

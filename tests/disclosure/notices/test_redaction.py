@@ -128,8 +128,8 @@ def test_a_redaction_entry_says_what_and_why_and_which_offices(story, client):
     form = _form(client, story.index + 1)
     assert json.loads(form["entry"])["kind"] == "redaction"
     facts = json.loads(form["parts"]["facts"]["text"])
-    said = {name: facts[name] for name in ("log", "index", "parts", "ground", "reference", "offices")}
-    assert said == {
+    recorded = {name: facts[name] for name in ("log", "index", "parts", "ground", "reference", "offices")}
+    assert recorded == {
         "log": "QH",
         "index": story.index,
         "parts": ["person-1"],
@@ -378,7 +378,7 @@ def test_nothing_of_it_stays_in_the_databases_file(story):
     assert not _in_file(story, rare)
 
 
-def _in_file(story, words: str) -> bool:
+def _in_file(story, phrase: str) -> bool:
     db.session.rollback()
     with db.engine.connect() as connection:
         assert connection.exec_driver_sql("PRAGMA secure_delete").scalar() == 1
@@ -386,7 +386,7 @@ def _in_file(story, words: str) -> bool:
         raw = connection.connection.driver_connection
         raw.execute("PRAGMA wal_checkpoint(TRUNCATE)")
     files = Path(db.engine.url.database).parent.glob(Path(db.engine.url.database).name + "*")
-    return any(words.encode() in file.read_bytes() for file in files)
+    return any(phrase.encode() in file.read_bytes() for file in files)
 
 
 def test_an_open_appeal_keeps_the_bytes(story):
@@ -416,13 +416,15 @@ def test_an_appeal_nobody_decides_is_overdue_publicly(story, client):
     story.clock.move_to(due)
     story.tick()
     story.tick()
-    said = db.session.scalars(select(LogEntry).where(LogEntry.kind == "redaction.appeal_overdue")).all()
-    (facts,) = [json.loads(queries.content(e.log_id, e.index)["facts"].body) for e in said]
+    entries = db.session.scalars(select(LogEntry).where(LogEntry.kind == "redaction.appeal_overdue")).all()
+    (facts,) = [json.loads(queries.content(e.log_id, e.index)["facts"].body) for e in entries]
     assert not faults("redaction.appeal_overdue", facts)
     assert (facts["redaction"], facts["offices"]) == (code, ["officer", "district"])
-    told = set(db.session.scalars(select(Letter.person_id).where(Letter.msgid == redaction_overdue.DECIDE)))
-    assert story.by("officer2").id in told
-    assert not told & {story.by("officer").id, story.by("district").id, story.by("resident01").id}
+    notified = set(
+        db.session.scalars(select(Letter.person_id).where(Letter.msgid == redaction_overdue.DECIDE))
+    )
+    assert story.by("officer2").id in notified
+    assert not notified & {story.by("officer").id, story.by("district").id, story.by("resident01").id}
     assert "已经逾期" in client.get(f"/redactions/{code}").text
     assert story.row(code).state == "hidden"
 
@@ -520,16 +522,16 @@ def test_an_older_backup_does_not_bring_it_back(story, tmp_path, client):
     assert (line["code"], line["state"], line["parts"]) == (code, "hidden", ["person-1"])
     assert "张三" not in (home / redaction_keeping.FILE).read_text()
     other = Story(story.app, story.founded, story.clock)  # stands for the entry in the older database
-    told = line | {"code": f"QH-{other.index}-R1", "index": other.index, "requested_by": 987654}
+    record = line | {"code": f"QH-{other.index}-R1", "index": other.index, "requested_by": 987654}
     with (home / redaction_keeping.FILE).open("a") as file:
-        file.write(json.dumps(told) + "\n")
+        file.write(json.dumps(record) + "\n")
     assert "张三" in client.get(f"/disclosures/QH/{other.index}").text
     story.tick()
     assert _form(client, other.index)["parts"]["person-1"] is None
-    assert story.row(told["code"]).requested_by is None
+    assert story.row(record["code"]).requested_by is None
     story.clock.move_to(story.row(code).appeal_until + timedelta(days=1))
     story.tick()
-    assert {story.row(c).state for c in (code, told["code"])} == {"destroyed"}
+    assert {story.row(c).state for c in (code, record["code"])} == {"destroyed"}
     assert story.findings() == []
 
 

@@ -42,9 +42,9 @@ WHY = {"ground": "personal", "reference": "第四十七条"}
 
 @pytest.fixture
 def works(inside, clock, founded) -> Watched:
-    made = Watched(inside, clock, founded)
-    made.begin()
-    return made
+    scenario = Watched(inside, clock, founded)
+    scenario.begin()
+    return scenario
 
 
 @pytest.fixture
@@ -82,7 +82,9 @@ def is_shown(pages: Visits, name: str, who: str = "") -> bool:
 
 def findings() -> list[object]:
     db.session.rollback()
-    return [one for check in (*checks.CHECKS, file_checks.stored, file_checks.whole) for one in check()]
+    return [
+        finding for check in (*checks.CHECKS, file_checks.stored, file_checks.whole) for finding in check()
+    ]
 
 
 @pytest.mark.each_database
@@ -97,19 +99,19 @@ def test_a_findings_photo_goes_alone_and_the_bundle_verifies(works: Watched, pag
     assert f"/files/{name}/" in pages.browser("district").get(case).text
     assert is_shown(pages, name)
     pages.sends("district", f"{case}/confirm")
-    assert not any(is_shown(pages, name, one) for one in ("", who, "officer"))
+    assert not any(is_shown(pages, name, login) for login in ("", who, "officer"))
     page = pages.browser("").get(finding).text
     assert ("螺丝松了" in page, ALT in page) == (True, False)
     assert ALT not in pages.browser("").get(case).text
-    told = notices.entries_of(works.project.ref)[-1]
-    assert "1项内容（含照片或文件）" in pages.sees("", f"/disclosures/QH/{told.index}")
+    entry = notices.entries_of(works.project.ref)[-1]
+    assert "1项内容（含照片或文件）" in pages.sees("", f"/disclosures/QH/{entry.index}")
     assert (findings(), name in set(storage.tokens())) == ([], True)
 
     works.pass_days(20)
     assert (findings(), is_shown(pages, name)) == ([], False)
-    said = io.StringIO()
+    output = io.StringIO()
     (tmp_path / "year.zip").write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(tmp_path / "year.zip")], said, said) == 0, said.getvalue()
+    assert run([str(tmp_path / "year.zip")], output, output) == 0, output.getvalue()
 
 
 def test_a_boards_photo_comes_back_on_appeal(works: Watched, pages: Visits) -> None:
@@ -173,7 +175,7 @@ def test_a_proposals_photo_is_not_carried_on_and_is_destroyed(inside, clock, fou
     pages.days(20)
     assert (findings(), name in set(storage.tokens())) == ([], False)
     assert (file_queries.file(name).sealed_alt, is_shown(pages, name)) == ("", False)
-    assert name not in [one.token for one in file_queries.named()]
+    assert name not in [file.token for file in file_queries.named()]
     assert file_queries.without_row([name]) == [name]  # swept, should a back-up bring the bytes back
     assert "已经销毁" in pages.sees("", case)
     assert name not in pages.browser("auditor").get("/audit/files").text
@@ -196,9 +198,9 @@ def test_a_projects_photo_is_never_destroyed_and_opens_for_an_auditor(works: Wat
         assert not is_shown(pages, name, "auditor")
     assert queries.case(case.rpartition("/")[2]).redaction.state == "destroyed"
     assert (file_queries.without_row([name]), findings()) == ([], [])
-    assert "redaction.destroyed" not in [one.kind for one in notices.entries_of(works.project.ref)]
+    assert "redaction.destroyed" not in [entry.kind for entry in notices.entries_of(works.project.ref)]
     assert all(
-        "不再恢复" in (told := pages.sees("", at)) and "已销毁" not in told for at in (case, "/redactions")
+        "不再恢复" in (page := pages.sees("", at)) and "已销毁" not in page for at in (case, "/redactions")
     )
 
 

@@ -36,9 +36,9 @@ def pages(inside, clock) -> Visits:
 
 @pytest.fixture
 def works(inside, clock, founded) -> Works:
-    made = Works(inside, clock, founded)
-    made.begin()
-    return made.to_execution()
+    scenario = Works(inside, clock, founded)
+    scenario.begin()
+    return scenario.to_execution()
 
 
 def upheld(pages: Visits, case: str) -> None:
@@ -91,14 +91,16 @@ def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, 
     officer, own = works.as_("officer"), f"/projects/{works.project.code}"
     with begin_write() as now:
         pause_actions.suspend(officer, works.project, "下雨", works.today() + timedelta(5), now)
-    whole = ends == "project"
-    propose = termination_actions.propose_termination if whole else replacement_actions.propose_replacement
+    terminates = ends == "project"
+    propose = (
+        termination_actions.propose_termination if terminates else replacement_actions.propose_replacement
+    )
     with begin_write() as now:
         propose(officer, works.project, WHY, "contractor", now)
         termination_actions.say_its_side(works.as_("contractor1"), works.project, "我们有困难", now)
     case = leaves(pages, WHY, [own])
     with begin_write() as now:
-        if whole:
+        if terminates:
             cycle_hooks.apply_motion_decision(
                 "project.terminate", works.project.id, "carry", works.as_("moderator"), now
             )
@@ -106,7 +108,7 @@ def test_the_end_of_a_pause_and_a_firms_suspension(works: Works, pages: Visits, 
         else:
             replacement_actions.replace(works.as_("finance"), works.project, now)
     at = [own, f"{own}/plan", f"/contractors/{works.firm(1).credit_code}"]
-    assert (holding(WHY), [one for one in at if WHY in pages.sees("", one)]) == ({}, [])
+    assert (holding(WHY), [url for url in at if WHY in pages.sees("", url)]) == ({}, [])
     upheld(pages, case)
     leaves(pages, WHY, at)
 
@@ -124,8 +126,8 @@ def put_to_council(works: Works, what: str) -> str:
         works.put_to_terminate(WHY)
         return f"/projects/{works.project.code}"
     with begin_write() as now:
-        words = (projects.milestone(works.project.id, 2), Money.yuan(100), 0, True, WHY)
-        variation_actions.propose_variation(works.as_("worker1"), works.project, *words, now)
+        terms = (projects.milestone(works.project.id, 2), Money.yuan(100), 0, True, WHY)
+        variation_actions.propose_variation(works.as_("worker1"), works.project, *terms, now)
     return f"/projects/{works.project.code}/plan"
 
 
@@ -153,14 +155,14 @@ def test_a_motion_on_a_proposal_quotes_none_of_its_authors_sentences(
     with begin_write() as now:
         conditions.opine(story.as_("officer"), proposal, proposal.estimate, now)
     at, own = f"/sessions/{council.convene().code}", (TEXT.problem, TEXT.wish, TEXT.beneficiaries)
-    for words in own:
-        leaves(pages, words, [f"{at}/papers"], stays="将表决的动议")
+    for sentence in own:
+        leaves(pages, sentence, [f"{at}/papers"], stays="将表决的动议")
     council.open()
     council.open_item()
     council.call()
     for page in (at, f"{at}/live"):
         shown = pages.sees("moderator", page)
-        assert (proposal.code in shown, [words for words in own if words in shown]) == (True, [])
+        assert (proposal.code in shown, [sentence for sentence in own if sentence in shown]) == (True, [])
 
 
 def test_what_is_withheld_after_the_call_keeps_no_council_from_voting(works: Works, pages: Visits) -> None:

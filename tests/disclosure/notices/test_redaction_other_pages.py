@@ -47,14 +47,14 @@ def pages(inside, clock) -> Visits:
     return Visits(inside, clock)
 
 
-def holding(words: str) -> dict[int, list[str]]:
+def holding(phrase: str) -> dict[int, list[str]]:
     """By entry, the parts of the log in which the words stand."""
     found: dict[int, list[str]] = {}
     db.session.rollback()
     for index, name, body in db.session.execute(
         select(ContentPart.index, ContentPart.name, ContentPart.body)
     ):
-        if words.encode() in (body or b""):
+        if phrase.encode() in (body or b""):
             found.setdefault(index, []).append(name)
     return found
 
@@ -67,15 +67,15 @@ def read(pages: Visits, at: str) -> str:
     return on_paper(pages.browser("").get(at)) if at.endswith(".pdf") else pages.sees("", at)
 
 
-def leaves(pages: Visits, words: str, at: Sequence[str], stays: str = "") -> str:
+def leaves(pages: Visits, phrase: str, at: Sequence[str], stays: str = "") -> str:
     """A stranger reads the words on each page, and no more once the log has them nowhere; the last redaction."""
-    assert [one for one in at if words not in read(pages, one)] == []
+    assert [url for url in at if phrase not in read(pages, url)] == []
     why = {"ground": "personal", "reference": "第四十七条"}
-    for index, names in holding(words).items():
+    for index, names in holding(phrase).items():
         case = pages.sends("officer", f"/disclosures/QH/{index}/withhold", parts=names, **why)
         pages.sends("district", f"{case}/confirm")
-    shown = {one: read(pages, one) for one in at}
-    assert [one for one in at if words in shown[one]] == []
+    shown = {url: read(pages, url) for url in at}
+    assert [url for url in at if phrase in shown[url]] == []
     assert stays in shown[at[0]]
     return case
 
@@ -99,14 +99,14 @@ def test_of_a_proposals_text(inside, clock, founded, pages: Visits) -> None:
     pages.sends("resident01", f"{case}/appeal", text="应当公开。")
     assert "的申诉已登记" in pages.sees("resident01", "/letters")
     pages.sends("officer2", f"{case}/decide", upheld="yes")
-    assert [one for one in at if TEXT.problem not in pages.sees("", one)] == []
+    assert [url for url in at if TEXT.problem not in pages.sees("", url)] == []
     leaves(pages, TEXT.problem, at)
     leaves(pages, TEXT.wish, [f"{own}/versions/1"])
     assert "消防通道" not in pages.sees("", f"{own}/versions")
     pages.days(20)  # its bytes are destroyed
     with begin_write() as now:
         texts.amend(story.as_("resident01"), proposals.by_id(proposal.id), TEXT, now)
-    assert [one for one in at if TEXT.problem in pages.sees("", one)] == []
+    assert [url for url in at if TEXT.problem in pages.sees("", url)] == []
 
 
 @pytest.mark.each_database
@@ -236,8 +236,10 @@ def test_of_a_supervisors_report(inside, clock, founded, pages: Visits) -> None:
 def test_of_what_is_to_be_done_urgently(inside, clock, founded, pages: Visits) -> None:
     here = Neighbourhood(inside, clock, founded)
     here.begin()
-    matter = ordered(here, inside.test_client())
-    leaves(pages, WHY["urgent-wish"], [f"/proposals/{proposals.by_id(matter.proposal_id or 0).code}"])
+    service_request = ordered(here, inside.test_client())
+    leaves(
+        pages, WHY["urgent-wish"], [f"/proposals/{proposals.by_id(service_request.proposal_id or 0).code}"]
+    )
 
 
 @pytest.mark.each_database
@@ -291,12 +293,14 @@ def test_of_a_wish_in_whose_place_no_firm_is_offered_a_mark(inside, clock, found
     works.quoted().awarded()
     typed = pages.opens("officer", f"{own}/contract").form().values
     contract = on_paper(pages.browser("officer").post(f"{own}/contract/text", data=typed))
-    assert [one for one in (wish, "已遮盖", "居民决议的内容") if one in contract] == ["居民决议的内容"]
+    assert [phrase for phrase in (wish, "已遮盖", "居民决议的内容") if phrase in contract] == [
+        "居民决议的内容"
+    ]
     works.contracted().executing().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
     works.accepted().paid("milestone", 7_000, 2).settled()
     cycles.opened(works.founded, works.now, year=works.now.year + 1)
     works.pass_days(14)
-    made = proposals.by_code(
+    copied = proposals.by_code(
         Visits(inside, clock).sends("resident05", f"/library/{works.code}/copy").split("/")[-2]
     )
-    assert (proposals.draft(made.id).problem, proposals.draft(made.id).wish) == (TEXT.problem, "")
+    assert (proposals.draft(copied.id).problem, proposals.draft(copied.id).wish) == (TEXT.problem, "")

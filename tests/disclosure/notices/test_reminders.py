@@ -48,8 +48,8 @@ def told(story, msgid) -> list[str]:
 
 def test_those_with_a_part_objectors_and_council_hear_the_day_before(d1, heard):
     heard.interested[d1.things[0].id] = {d1.actor("resident05").id}
-    made = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[1], "错"))
-    d1.do(objections.withdraw, "resident01", made)
+    filed = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[1], "错"))
+    d1.do(objections.withdraw, "resident01", filed)
     d1.at("2026-03-08T08:59+08:00")
     d1.tick()
     assert told(d1, words.ENDING) == []
@@ -112,18 +112,18 @@ def test_nobody_hears_of_a_box_that_was_looked_into(d1):
 
 
 def test_the_handler_hears_before_each_clock_runs_out_and_the_objector_before_the_answer_stands(d1):
-    made = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[0], "错"))
-    handler = next(n for n in ("officer", "officer2") if d1.actor(n).id == made.handler_id)
-    d1.clock.move_to(made.due_at - timedelta(hours=39))
+    filed = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[0], "错"))
+    handler = next(n for n in ("officer", "officer2") if d1.actor(n).id == filed.handler_id)
+    d1.clock.move_to(filed.due_at - timedelta(hours=39))
     d1.tick()
     d1.tick()
     assert told(d1, words.HANDLE) == [handler]
-    d1.do(objection_deciding.acknowledge, handler, made)
-    d1.clock.move_to(made.due_at - timedelta(hours=39))
+    d1.do(objection_deciding.acknowledge, handler, filed)
+    d1.clock.move_to(filed.due_at - timedelta(hours=39))
     d1.tick()
     assert told(d1, words.HANDLE) == [handler, handler]
-    d1.do(objection_deciding.decide, handler, made, "rejected", "不成立。")
-    d1.clock.move_to(made.due_at - timedelta(hours=39))
+    d1.do(objection_deciding.decide, handler, filed, "rejected", "不成立。")
+    d1.clock.move_to(filed.due_at - timedelta(hours=39))
     d1.tick()
     d1.tick()
     assert told(d1, words.APPEAL) == ["resident01"]
@@ -139,19 +139,19 @@ def test_a_tick_asks_the_same_however_many_there_are(d1):
         return len(statements)
 
     d1.at("2026-03-09T09:00+08:00")
-    one = asked()
+    baseline = asked()
     for n in range(5):
         d1.post("E1", d1.subjects(1, first=80 + n))
     d1.clock.move_to(datetime.fromisoformat("2026-03-09T10:00+08:00"))
-    assert asked() <= one + 1
-    assert one <= 3 * len(reminder_jobs.JOBS)
+    assert asked() <= baseline + 1
+    assert baseline <= 3 * len(reminder_jobs.JOBS)
 
 
 @pytest.mark.each_database
 @pytest.mark.parametrize("replaced", [False, True])
 def test_a_handler_who_was_moved_elsewhere_is_asked_no_more(d1, replaced):
-    made = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[0], "错"))
-    handler, other = sorted(("officer", "officer2"), key=lambda n: d1.actor(n).id != made.handler_id)
+    filed = d1.do(objections.file_objection, "resident01", d1.notice(d1.code), Said(d1.things[0], "错"))
+    handler, other = sorted(("officer", "officer2"), key=lambda n: d1.actor(n).id != filed.handler_id)
     assert desk_lines(d1.actor(handler), d1.clock.now(), "受理异议")
     with begin_write() as now:
         district = places.by_id(d1.founded.district)
@@ -161,7 +161,7 @@ def test_a_handler_who_was_moved_elsewhere_is_asked_no_more(d1, replaced):
     assert not desk_lines(d1.actor(handler), d1.clock.now(), "受理异议")
     if replaced:
         d1.tick()
-    d1.clock.move_to(made.due_at - timedelta(hours=23))
+    d1.clock.move_to(filed.due_at - timedelta(hours=23))
     d1.tick()
     reminded = ([other], []) if replaced else ([], ["district", other])
     assert (told(d1, words.HANDLE), told(d1, words.NOBODY)) == reminded

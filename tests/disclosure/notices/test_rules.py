@@ -82,8 +82,8 @@ def test_two_of_three(votes, size, outcome):
 
 
 def test_what_follows_is_said_for_every_outcome_of_every_kind():
-    said = {(kind, o) for kind, outcomes in objection_rules.CONSEQUENCES.items() for o in outcomes}
-    assert said == set(objection_rules.EFFECTS)
+    pairs = {(kind, o) for kind, outcomes in objection_rules.CONSEQUENCES.items() for o in outcomes}
+    assert pairs == set(objection_rules.EFFECTS)
     assert all(
         objection_rules.may_uphold_as(kind, "rejected") for kind in (*objection_rules.CONSEQUENCES, "E2")
     )

@@ -70,9 +70,9 @@ def facts(n: int, title: str = "三号楼前坡道加装扶手和防滑条") -> 
 
 def print_all(story) -> int:
     sign_due(story.app)
-    made = make_due(story.app)
+    count = make_due(story.app)
     db.session.rollback()
-    return made
+    return count
 
 
 def stored(code: str) -> dict[str, NoticeSheet]:
@@ -106,9 +106,9 @@ def test_sheets_are_made_once_after_signing(story, client) -> None:
     assert not stored(code)  # no GET makes one
 
     assert print_all(story) == 1
-    made = stored(code)
-    assert set(made) == set(FORMS)
-    for form, row in made.items():
+    printouts = stored(code)
+    assert set(printouts) == set(FORMS)
+    for form, row in printouts.items():
         assert row.pdf is not None
         assert row.sha256 == hashlib.sha256(row.pdf).digest()
         answer = client.get(ADDRESS[form].format(code))
@@ -118,7 +118,7 @@ def test_sheets_are_made_once_after_signing(story, client) -> None:
         assert answer.headers["Cache-Control"] == "no-cache", "a part may be withheld: no copy may outlive it"
         again = client.get(ADDRESS[form].format(code), headers={"If-None-Match": answer.headers["ETag"]})
         assert again.status_code == 304
-    kept = {form: row.sha256 for form, row in made.items()}
+    kept = {form: row.sha256 for form, row in printouts.items()}
 
     story.post("D1", story.subjects_again(1), **facts(1))
     story.app.extensions.pop("sheets")  # as after a restart
@@ -250,7 +250,7 @@ def test_what_stands_on_it(story) -> None:
         checking.page_hash(),
         f"/v/QH/{notice.log_index}",
     )
-    places = [text.index("".join(said.split())) for said in order]
+    places = [text.index("".join(phrase.split())) for phrase in order]
     assert places == sorted(places)
     assert text.endswith("第1页，共1页")
     assert row.log_size > notice.log_index
@@ -292,7 +292,7 @@ def test_sixty_proposals_take_several_pages_and_still_little_room(story) -> None
 def test_large_print_is_large_and_the_poster_is_the_sheet_enlarged(story) -> None:
     code = story.post("D1", story.subjects(2), **facts(3))
     print_all(story)
-    made = {form: pypdf.PdfReader(BytesIO(row.pdf)) for form, row in stored(code).items()}
+    readers = {form: pypdf.PdfReader(BytesIO(row.pdf)) for form, row in stored(code).items()}
 
     def sizes(reader: pypdf.PdfReader) -> dict[str, float]:
         found: dict[str, float] = {}
@@ -306,11 +306,15 @@ def test_large_print_is_large_and_the_poster_is_the_sheet_enlarged(story) -> Non
             page.extract_text(visitor_text=note)
         return found
 
-    assert min(sizes(made["large"]).values()) >= 22
-    assert len(made["large"].pages) > 1
-    assert [round(float(made[f].pages[0].mediabox.width)) for f in ("a4", "a3", "large")] == [595, 842, 595]
-    assert len(made["a3"].pages) == len(made["a4"].pages) == 1
-    small, big = sizes(made["a4"]), sizes(made["a3"])
+    assert min(sizes(readers["large"]).values()) >= 22
+    assert len(readers["large"].pages) > 1
+    assert [round(float(readers[f].pages[0].mediabox.width)) for f in ("a4", "a3", "large")] == [
+        595,
+        842,
+        595,
+    ]
+    assert len(readers["a3"].pages) == len(readers["a4"].pages) == 1
+    small, big = sizes(readers["a4"]), sizes(readers["a3"])
     assert all(big[word] / small[word] == pytest.approx(1.414, abs=0.02) for word in small)
 
 
@@ -344,8 +348,8 @@ def test_the_posting_names_the_sheet_and_the_photo(story, client) -> None:
     db.session.rollback()
 
     assert client.post(report, data=form()).status_code == 303
-    told = client.get("/log/QH/entries").get_data(as_text=True)
-    assert "已张贴在三号楼公告栏" in told
+    page = client.get("/log/QH/entries").get_data(as_text=True)
+    assert "已张贴在三号楼公告栏" in page
     entry = page_queries.entries(story.notice(code).log_id, None, 1)[0]
     disclosed = json.loads(page_queries.parts(entry)["facts"].body or b"")
     assert disclosed["sheet"] == stored(code)["a4"].sha256.hex()
@@ -415,15 +419,15 @@ def test_any_disclosure_on_paper_is_the_same_whenever_and_whoever_asks(story, cl
     address = f"/disclosures/QH/{index}.pdf"
     assert client.get(address).status_code == 409
     print_all(story)
-    made = client.get(address)
-    assert made.status_code == 200
-    assert "坡道又陡又滑" in read(made.data)  # everything, not only a glance
+    response = client.get(address)
+    assert response.status_code == 200
+    assert "坡道又陡又滑" in read(response.data)  # everything, not only a glance
     story.post("D1", story.subjects_again(1), **facts(1))
     print_all(story)
     client.set_cookie("lang", "en", domain="127.0.0.1")
-    assert client.get(address).data == made.data
-    assert client.get(address, headers={"If-None-Match": made.headers["ETag"]}).status_code == 304
-    assert read_code(rendered(made.data)).endswith(
+    assert client.get(address).data == response.data
+    assert client.get(address, headers={"If-None-Match": response.headers["ETag"]}).status_code == 304
+    assert read_code(rendered(response.data)).endswith(
         f"&k={checking.fingerprint(db.session.scalars(select(LogKey.public)).one())}"
     )
 

@@ -52,8 +52,8 @@ def d1(story):
 def tell(story, login: str, what: str = "gone", nth: int = 1) -> None:
     with begin_write() as now:
         notice = story.notice(story.code)
-        hung = down_queries.hung(notice.id)[nth - 1]
-        down_actions.tell(story.actor(login), notice, hung, what, now)
+        posted = down_queries.hung(notice.id)[nth - 1]
+        down_actions.tell(story.actor(login), notice, posted, what, now)
 
 
 def look(story, down: bool, nth: int = 1) -> None:
@@ -94,9 +94,9 @@ def test_a_hint_is_no_disclosure_and_what_the_worker_finds_is(d1, client):
     again = client.post(address, data={"sheet": "1", "what": "gone"})
     assert (again.status_code, "还没有去看" in again.text) == (409, True)
     assert disclosed("notice.down") == []
-    told = set(db.session.scalars(select(Letter.person_id).where(Letter.msgid == down_actions.HINT)))
-    assert d1.actor("worker1").id in told
-    assert d1.actor("resident05").id not in told
+    notified = set(db.session.scalars(select(Letter.person_id).where(Letter.msgid == down_actions.HINT)))
+    assert d1.actor("worker1").id in notified
+    assert d1.actor("resident05").id not in notified
     d1.at("2026-03-03T15:00+08:00")
     assert client.post(f"{address}/1/down").status_code == 403
     items = [item.what for item in desk.items(d1.actor("worker1"), d1.clock.now())]
@@ -186,8 +186,8 @@ def test_looked_at_and_found_hanging(d1):
     look(d1, False)
     assert disclosed("notice.down") == []
     notice = d1.notice(d1.code)
-    (hung,) = down_queries.hung(notice.id)
-    assert (hung.found, hung.hints, down_queries.down_since(notice)) == (None, 0, None)
+    (posted,) = down_queries.hung(notice.id)
+    assert (posted.found, posted.hints, down_queries.down_since(notice)) == (None, 0, None)
     for login, work, code in (
         ("worker1", lambda: look(d1, True), "sheet_nothing_told"),
         ("resident05", lambda: tell(d1, "resident05", "eaten"), "sheet_not_hanging"),
@@ -220,12 +220,12 @@ def test_the_database_keeps_what_was_told(d1):
 def test_a_whole_day_is_counted_by_the_calendar_of_the_place(app, inside):
     calendar = places.calendar()
 
-    def whole(since: str, until: str) -> bool:
+    def spans_working_day(since: str, until: str) -> bool:
         return down_rules.whole_day(datetime.fromisoformat(since), datetime.fromisoformat(until), calendar)
 
-    assert whole("2026-03-04T00:00+08:00", "2026-03-05T00:00+08:00")
-    assert not whole("2026-03-04T00:01+08:00", "2026-03-05T23:59+08:00")
-    assert not whole("2026-10-01T00:00+08:00", "2026-10-03T00:00+08:00")  # a holiday
+    assert spans_working_day("2026-03-04T00:00+08:00", "2026-03-05T00:00+08:00")
+    assert not spans_working_day("2026-03-04T00:01+08:00", "2026-03-05T23:59+08:00")
+    assert not spans_working_day("2026-10-01T00:00+08:00", "2026-10-03T00:00+08:00")  # a holiday
 
 
 @pytest.mark.each_database
@@ -237,8 +237,8 @@ def test_a_workers_own_word_is_disclosed_from_when_a_resident_first_said_somethi
     (facts,) = disclosed("notice.down")
     since = datetime.fromisoformat("2026-03-03T09:00+08:00")
     assert (facts["damage"], datetime.fromisoformat(facts["since"])) == ("damaged", since)
-    (hung,) = down_queries.hung(d1.notice(d1.code).id)
-    assert (hung.found.what, hung.found.told_at, hung.hints) == ("damaged", since, 0)
+    (posted,) = down_queries.hung(d1.notice(d1.code).id)
+    assert (posted.found.what, posted.found.told_at, posted.hints) == ("damaged", since, 0)
 
 
 def test_it_hangs_is_not_said_against_a_hint_that_came_after_the_look(d1):

@@ -162,16 +162,16 @@ def test_a_look_notes_it_once_a_minute(story, app):
 
 
 def test_an_outage_that_lasts_is_named_by_doctor_and_told_to_the_administrator_once(beat, founded, clock):
-    def told():
+    def count_notifications():
         mine = Letter.person_id == founded.actor("admin", clock.now()).id
         return len(db.session.scalars(select(Letter).where(mine, Letter.url == "/uptime")).all())
 
     beat(0)
     beat(60, served=False)  # started again, before the pages are there
-    assert told() == 0
+    assert count_notifications() == 0
     for _ in range(6):
         beat(2, served=False)
-    assert (told(), [one.check for one in checks.outage()]) == (1, ["uptime"])
+    assert (count_notifications(), [finding.check for finding in checks.outage()]) == (1, ["uptime"])
     beat(1)
     assert list(checks.outage()) == []
 

@@ -17,8 +17,8 @@ from micro_projects.disclosure.open_data.tables.dataset import Dataset
 
 def withheld(log: Log, kind: str, number: int = 1) -> Log:
     """The facts of one entry of a kind."""
-    one = [told for told in log.told if told.kind == kind][number - 1]
-    log.told[one.index] = replace(one, facts={})
+    target = [entry for entry in log.told if entry.kind == kind][number - 1]
+    log.told[target.index] = replace(target, facts={})
     return log
 
 
@@ -75,15 +75,15 @@ def test_a_quotation_that_lost_is_not_chosen_because_its_firm_wins_another_time(
 def test_a_corrected_notice_of_a_second_award_is_no_third_award() -> None:
     log = Log().proposed().awarded(A, 1).tell("project.award_cancelled", outcome="substance").awarded(B, 2)
     log.tell("notice.E1", notice=f"{CODE}-E1.3", contractor=B, fen=900_000)
-    tags = [one["tag"][0] for one in releases.of_project(log.data, CODE) if "awards" in one]
+    tags = [release["tag"][0] for release in releases.of_project(log.data, CODE) if "awards" in release]
     assert tags == ["award", "awardCancellation", "award", "awardUpdate"]
 
 
 @pytest.mark.parametrize("number", [1, 2])
 def test_what_was_paid_under_a_withheld_contract_is_counted_and_no_other_firms(number: int) -> None:
     def paid(log: Log) -> tuple[dict[str, str], str]:
-        firms = {row["contractor_credit_code"]: row["paid_cny"] for row in rows(log, "firms")}
-        return firms, rows(log, "projects")[0]["paid_cny"]
+        by_contractor = {row["contractor_credit_code"]: row["paid_cny"] for row in rows(log, "firms")}
+        return by_contractor, rows(log, "projects")[0]["paid_cny"]
 
     log = taken_over().tell("project.milestone", milestone=2, percent=50)
     log.told[-2].facts["contract"] = 1
@@ -140,7 +140,7 @@ def statuses(data: Dataset) -> list[list[str]]:
     (project,) = json.loads(oc4ids.projects(data) or "")["projects"]
     (contract,) = merge.compiled(releases.of_project(data, CODE))["contracts"]
     both = (project["contractingProcesses"][0]["summary"], contract["implementation"])
-    return [[one["status"] for one in said["milestones"]] for said in both]
+    return [[milestone["status"] for milestone in section["milestones"]] for section in both]
 
 
 @pytest.mark.parametrize("ending", ["money.terminate", "project.terminated", "money.replace"])

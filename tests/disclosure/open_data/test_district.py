@@ -34,13 +34,13 @@ def rows(body: bytes) -> list[list[str]]:
 
 def test_one_file_has_what_every_years_files_have(client: Client, files: dict[str, bytes]) -> None:
     answer = client.get(ADDRESS)
-    whole = zipfile.ZipFile(io.BytesIO(answer.data))
-    assert whole.testzip() is None
+    zip_file = zipfile.ZipFile(io.BytesIO(answer.data))
+    assert zip_file.testzip() is None
     for name in TABLES:
-        mine, theirs = rows(whole.read(f"{name}.csv")), rows(files[f"{name}.csv"])
+        mine, theirs = rows(zip_file.read(f"{name}.csv")), rows(files[f"{name}.csv"])
         assert mine[0] == ["community", "community_name", "cycle", *theirs[0], "batch"]
         assert mine[1:] == [["FT-LH", "莲花社区", "2026", *row, "1"] for row in theirs[1:]]
-    package = json.loads(whole.read("ocds-releases.json"))
+    package = json.loads(zip_file.read("ocds-releases.json"))
     assert schemas.faults("release-package-schema.json", package) == []
     assert package["releases"] == json.loads(files["ocds-releases.json"])["releases"]
 
@@ -51,8 +51,10 @@ def test_it_is_sent_once_and_named_where_portals_look(client: Client) -> None:
     assert client.get(ADDRESS, headers={"If-None-Match": first.headers["ETag"]}).status_code == 304
     assert "Set-Cookie" not in first.headers
     catalogue = client.get("/open-data/catalog.jsonld").get_json()
-    (whole,) = (one for one in catalogue["dcat:dataset"] if one["dct:identifier"] == "district")
-    named = [file["dcat:downloadURL"]["@id"] for file in whole["dcat:distribution"]]
+    (dataset,) = (
+        candidate for candidate in catalogue["dcat:dataset"] if candidate["dct:identifier"] == "district"
+    )
+    named = [file["dcat:downloadURL"]["@id"] for file in dataset["dcat:distribution"]]
     assert [url.partition("127.0.0.1")[2] for url in named] == [ADDRESS, "/open-data/district.zh.zip"]
     assert client.get("/open-data/catalog.jsonld", base_url="http://localhost").get_json() == catalogue
     assert ADDRESS in client.get("/open-data").text
@@ -71,21 +73,21 @@ def test_ten_times_the_years_take_no_more_memory(inside: Flask) -> None:
     """Every year is the played one; each is read once, and given away before the next."""
     place = places.community("FT-LH")
 
-    def made(years: int) -> None:
+    def export(years: int) -> None:
         pieces = archive(
             place, [Cycle(place, 2026)] * years, datetime(2026, 12, 1, tzinfo=UTC), in_words=False
         )
         assert sum(map(len, pieces)) > 10_000 * years
 
-    def most(years: int) -> int:
+    def peak_memory(years: int) -> int:
         tracemalloc.start()
-        made(years)
+        export(years)
         _, peak = tracemalloc.get_traced_memory()
         tracemalloc.stop()
         return peak
 
     with called() as ran:
-        made(2)
+        export(2)
     assert ran[producing.dataset.__code__] == 2
-    few, many = most(2), most(20)
+    few, many = peak_memory(2), peak_memory(20)
     assert many < few * 3 // 2

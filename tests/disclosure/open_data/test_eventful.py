@@ -119,7 +119,7 @@ def test_its_releases_add_up_to_its_end_and_its_bundle_verifies(
     assert (row["contributed_cny"], row["extension_days"]) == ("1000.00", 17)
     assert row["penalty_cny"] > "0"
     paid = json.loads(files["payments.json"])["rows"]
-    assert [bool(one["reversed_at"]) for one in paid] == [True, False, False, False]
+    assert [bool(payment["reversed_at"]) for payment in paid] == [True, False, False, False]
 
     sign_due(inside)
     (tmp_path / "project.zip").write_bytes(b"".join(bundle.make(works.code)))
@@ -143,15 +143,15 @@ def test_a_firm_that_wins_again_is_paid_under_the_contract_it_asked_under(
         payment_actions.request_payment(
             works.as_("contractor1"), works.project, "milestone", *asked_for, under=first
         )
-    for login, do in (
+    for login, action in (
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
         with begin_write() as now:
-            do(works.as_(login), works.project, queries.payment(works.project.id, 1), now)
+            action(works.as_(login), works.project, queries.payment(works.project.id, 1), now)
     (record,) = json.loads(producing.files_of_project(works.code)["ocds-records.json"])["records"]
     contracts = record["compiledRelease"]["contracts"]
-    assert [len(one["implementation"].get("transactions", ())) for one in contracts] == [1, 0]
+    assert [len(contract["implementation"].get("transactions", ())) for contract in contracts] == [1, 0]
 
     sign_due(inside)
     (tmp_path / "project.zip").write_bytes(b"".join(bundle.make(works.code)))
@@ -160,9 +160,9 @@ def test_a_firm_that_wins_again_is_paid_under_the_contract_it_asked_under(
 
 
 def _comes_in_order(releases: list[dict[str, Any]]) -> None:
-    dates = [datetime.fromisoformat(one["date"]) for one in releases]
+    dates = [datetime.fromisoformat(release["date"]) for release in releases]
     assert dates == sorted(dates)
-    tags = list(dict.fromkeys(tag for one in releases for tag in one["tag"]))
+    tags = list(dict.fromkeys(tag for release in releases for tag in release["tag"]))
     assert tags == [
         "planning",
         "planningUpdate",
@@ -178,37 +178,37 @@ def _comes_in_order(releases: list[dict[str, Any]]) -> None:
     ]
 
 
-def _is_its_end(works: Works, whole: dict[str, Any]) -> None:
+def _is_its_end(works: Works, compiled: dict[str, Any]) -> None:
     """What the releases add up to is what the application itself has."""
     signed = queries.contracts(works.project.id)[-1]
-    budget = whole["planning"]["budget"]
-    assert [one["amount"]["amount"] for one in budget["budgetBreakdown"]] == [18_000, 1_000]
+    budget = compiled["planning"]["budget"]
+    assert [item["amount"]["amount"] for item in budget["budgetBreakdown"]] == [18_000, 1_000]
     assert budget["amount"]["amount"] == 19_000
-    assert (whole["tender"]["status"], whole["tender"]["numberOfTenderers"]) == ("complete", 2)
-    assert all(one["name"].startswith("青禾") for one in whole["tender"]["tenderers"])
-    (contract,) = whole["contracts"]
+    assert (compiled["tender"]["status"], compiled["tender"]["numberOfTenderers"]) == ("complete", 2)
+    assert all(item["name"].startswith("青禾") for item in compiled["tender"]["tenderers"])
+    (contract,) = compiled["contracts"]
     assert (contract["status"], contract["value"]["amount"]) == ("terminated", 17_000)
     assert contract["period"]["endDate"].startswith(signed.ends_on.isoformat())
     stopped, varied = contract["amendments"]
     assert stopped["rationale"] == "天晴"
     assert "地基比预计深" in varied["rationale"]
     done = contract["implementation"]
-    assert {one["status"] for one in done["milestones"]} == {"met"}
-    due = [one.due_on.isoformat() for one in queries.milestones(signed.id)]
-    assert [one["dueDate"][:10] for one in done["milestones"]] == due
-    amounts = [one["value"]["amount"] for one in done["transactions"]]
+    assert {item["status"] for item in done["milestones"]} == {"met"}
+    due = [item.due_on.isoformat() for item in queries.milestones(signed.id)]
+    assert [item["dueDate"][:10] for item in done["milestones"]] == due
+    amounts = [item["value"]["amount"] for item in done["transactions"]]
     assert amounts[:3] == [4_000, -4_000, 4_000], "what the bank sent back is a transaction of its own"
     assert round(sum(amounts) * 100) == ledger.balance(works.project.id, "paid").fen
 
 
-def _says_the_same(project: dict[str, Any], whole: dict[str, Any]) -> None:
+def _says_the_same(project: dict[str, Any], compiled: dict[str, Any]) -> None:
     (process,) = project["contractingProcesses"]
-    (contract,) = whole["contracts"]
-    said = process["summary"]
-    assert [one["value"] for one in said["transactions"]] == [
-        one["value"] for one in contract["implementation"]["transactions"]
+    (contract,) = compiled["contracts"]
+    summary = process["summary"]
+    assert [item["value"] for item in summary["transactions"]] == [
+        item["value"] for item in contract["implementation"]["transactions"]
     ]
-    assert [one["type"] for one in said["modifications"]] == ["duration", "value"]
-    assert said["modifications"][-1]["newContractValue"] == contract["value"]
-    assert said["modifications"][-1]["newContractPeriod"]["endDate"] == contract["period"]["endDate"]
-    assert project["budget"]["amount"] == whole["planning"]["budget"]["amount"]
+    assert [item["type"] for item in summary["modifications"]] == ["duration", "value"]
+    assert summary["modifications"][-1]["newContractValue"] == contract["value"]
+    assert summary["modifications"][-1]["newContractPeriod"]["endDate"] == contract["period"]["endDate"]
+    assert project["budget"]["amount"] == compiled["planning"]["budget"]["amount"]

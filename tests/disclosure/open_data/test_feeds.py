@@ -113,10 +113,10 @@ def test_a_session_called_again_and_cancelled_is_the_same_event() -> None:
     gone = told("session.cancelled", 2, reason="台风")
 
     def event(*log: Disclosure) -> icalendar.Event:
-        (one,) = icalendar.Calendar.from_ical(calendars.sessions(Dataset(WHERE, list(log))).decode()).walk(
+        (parsed,) = icalendar.Calendar.from_ical(calendars.sessions(Dataset(WHERE, list(log))).decode()).walk(
             "VEVENT"
         )
-        return one
+        return parsed
 
     events = [event(first), event(first, again), event(first, again, gone)]
     assert {str(e["UID"]) for e in events} == {"FT-LH-2026-S1@example.test"}
@@ -133,15 +133,15 @@ def test_a_notice_put_off_keeps_its_id_and_is_updated() -> None:
         "notice.D1", 0, HOSTILE, "FT-LH-2026", period={"ends_at": "2026-03-09T16:00:00+00:00"}, **about
     )
     later = told("notice.extended", 3, "", "FT-LH-2026", ends_at="2026-03-11T16:00:00+00:00", **about)
-    one, two = (
+    before, after = (
         feedparser.parse(atom.feed(Dataset(WHERE, log), "https://example.test/f"))
         for log in ([posted], [posted, later])
     )
-    assert not one.bozo
-    assert one.entries[0].id == two.entries[0].id == "https://example.test/notices/FT-LH-2026-D1"
-    assert one.entries[0].updated == one.entries[0].published == two.entries[0].published
-    assert two.entries[0].updated == "2026-03-05T09:00:00+08:00" == two.feed.updated
-    assert two.entries[0].summary.split() == HOSTILE.split()
+    assert not before.bozo
+    assert before.entries[0].id == after.entries[0].id == "https://example.test/notices/FT-LH-2026-D1"
+    assert before.entries[0].updated == before.entries[0].published == after.entries[0].published
+    assert after.entries[0].updated == "2026-03-05T09:00:00+08:00" == after.feed.updated
+    assert after.entries[0].summary.split() == HOSTILE.split()
     (event,) = icalendar.Calendar.from_ical(calendars.notices(Dataset(WHERE, [posted, later])).decode()).walk(
         "VEVENT"
     )

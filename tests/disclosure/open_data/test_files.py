@@ -72,9 +72,9 @@ def test_the_round_passes_pabulib_checker(files: Files) -> None:
     from pabulib.checker import Checker
 
     with contextlib.redirect_stdout(io.StringIO()):
-        told = Checker().process_files([files[f"rounds/FT-LH-{YEAR}-R1.pb"].decode()])
-    assert told["metadata"] == {"processed": 1, "valid": 1, "invalid": 0}
-    assert told["summary"] == {}
+        report = Checker().process_files([files[f"rounds/FT-LH-{YEAR}-R1.pb"].decode()])
+    assert report["metadata"] == {"processed": 1, "valid": 1, "invalid": 0}
+    assert report["summary"] == {}
 
 
 # -- the dictionary ---------------------------------------------------------------------------------------
@@ -97,11 +97,11 @@ def test_every_cell_is_what_the_dictionary_says(files: Files, read: Read) -> Non
     from micro_projects.disclosure.open_data.tables.dictionary import TABLES, TYPES
 
     assert set(FORMS) == set(TYPES)
-    told = {(row["table"], row["column"]): row for row in read("dictionary")}
-    assert {key: row["type"] for key, row in told.items()} == {
+    dictionary = {(row["table"], row["column"]): row for row in read("dictionary")}
+    assert {key: row["type"] for key, row in dictionary.items()} == {
         (t.name, c.name): c.type for t in TABLES.values() for c in t.columns
     }
-    assert all(row["meaning_zh"] and row["meaning_en"] and row["source"] for row in told.values())
+    assert all(row["meaning_zh"] and row["meaning_en"] and row["source"] for row in dictionary.values())
     wrong = []
     for table in TABLES.values():
         rows = read(table.name)
@@ -138,17 +138,17 @@ def test_json_says_what_csv_says(files: Files, read: Read) -> None:
     from micro_projects.disclosure.open_data.tables.dictionary import TABLES
 
     for table in TABLES.values():
-        whole = json.loads(files[f"{table.name}.json"])
-        assert whole["license"]
-        assert whole["as_of"]
+        document = json.loads(files[f"{table.name}.json"])
+        assert document["license"]
+        assert document["as_of"]
         typed = {c.name: c.type for c in table.columns}
 
-        def said(name: str, value: Any, typed: dict[str, str] = typed) -> str:
+        def format_cell(name: str, value: Any, typed: dict[str, str] = typed) -> str:
             if value is None:
                 return ""
             return str(value).lower() if typed[name] == "boolean" else str(value)
 
-        ours = [{name: said(name, value) for name, value in row.items()} for row in whole["rows"]]
+        ours = [{name: format_cell(name, value) for name, value in row.items()} for row in document["rows"]]
         theirs = [{name: restored(cell) for name, cell in row.items()} for row in read(table.name)]
         assert ours == theirs
 
@@ -166,21 +166,21 @@ def test_the_ledger_adds_up_to_the_balances(read: Read) -> None:
         balances[row["from_account"]] -= Decimal(row["amount_cny"])
         balances[row["to_account"]] += Decimal(row["amount_cny"])
     assert numbers == list(range(1, len(numbers) + 1)), "every posting once, none left out"
-    kept = db.session.execute(
+    stored_balances = db.session.execute(
         sa.text(
             "SELECT kind, sum(balance) FROM ledger_account a JOIN cycle c ON c.id = a.cycle_id "
             f"WHERE c.year = {YEAR} GROUP BY kind"
         )
     )
-    assert {k: v for k, v in balances.items() if v} == {k: Decimal(v) / 100 for k, v in kept if v}
+    assert {k: v for k, v in balances.items() if v} == {k: Decimal(v) / 100 for k, v in stored_balances if v}
 
 
 def test_money_is_the_same_in_every_format(files: Files, read: Read) -> None:
     paid = Decimal(scalar("SELECT sum(balance) FROM ledger_account WHERE kind = 'paid'")) / 100
     contracted = Decimal(scalar("SELECT sum(amount) FROM contract")) / 100
     assert paid > 0
-    standing = [row for row in read("payments") if not row["reversed_at"]]
-    assert sum(Decimal(row["paid_cny"]) for row in standing) == paid
+    unreversed = [row for row in read("payments") if not row["reversed_at"]]
+    assert sum(Decimal(row["paid_cny"]) for row in unreversed) == paid
     assert sum(Decimal(row["paid_cny"]) for row in read("projects")) == paid
     records = json.loads(files["ocds-records.json"], parse_float=Decimal)["records"]
     contracts = [c for r in records for c in r["compiledRelease"]["contracts"]]
@@ -207,10 +207,10 @@ def test_releases_come_in_order_and_tell_the_whole_life(files: Files) -> None:
     for release in releases:
         by_process[release["ocid"]].append(release)
     assert len(by_process) == scalar("SELECT count(*) FROM project")
-    for of_one in by_process.values():
-        dates = [datetime.fromisoformat(r["date"]) for r in of_one]
+    for process_releases in by_process.values():
+        dates = [datetime.fromisoformat(r["date"]) for r in process_releases]
         assert dates == sorted(dates)
-        tags = [tag for r in of_one for tag in r["tag"]]
+        tags = [tag for r in process_releases for tag in r["tag"]]
         first = {tag: tags.index(tag) for tag in dict.fromkeys(tags)}
         order = [
             "planning",
@@ -223,14 +223,14 @@ def test_releases_come_in_order_and_tell_the_whole_life(files: Files) -> None:
         ]
         assert [first[tag] for tag in order] == sorted(first[tag] for tag in order)
     for record in json.loads(files["ocds-records.json"])["records"]:
-        whole = record["compiledRelease"]
+        compiled = record["compiledRelease"]
         assert record["releases"] == by_process[record["ocid"]]
-        (contract,) = whole["contracts"]
+        (contract,) = compiled["contracts"]
         assert {m["status"] for m in contract["implementation"]["milestones"]} == {"met"}
-        assert contract["awardID"] in {a["id"] for a in whole["awards"]}
-        named = {p["id"] for p in whole["parties"]}
-        used = re.findall(r'"(CN-[A-Z]+-\w+)"', json.dumps(whole))
-        assert set(used) <= named, "whoever is named is a party"
+        assert contract["awardID"] in {a["id"] for a in compiled["awards"]}
+        party_ids = {p["id"] for p in compiled["parties"]}
+        used = re.findall(r'"(CN-[A-Z]+-\w+)"', json.dumps(compiled))
+        assert set(used) <= party_ids, "whoever is named is a party"
 
 
 def test_the_log_and_nothing_else(inside: Flask, files: Files) -> None:
@@ -294,21 +294,21 @@ def test_what_was_withheld_is_in_no_file(inside: Flask, files: Files) -> None:
     from micro_projects.disclosure.open_data import kept, producing
     from micro_projects.extensions import db
 
-    said = "为独居老人装一键呼叫器"
+    unredacted_text = "为独居老人装一键呼叫器"
     where = "kind = 'notice.D1' OR kind = 'notice.D2'"
-    own = db.session.execute(
+    parts = db.session.execute(
         sa.text(
             'SELECT p.log_id, p."index", p.name, p.body FROM content_part p JOIN log_entry e '
             f'ON e.log_id = p.log_id AND e."index" = p."index" WHERE ({where}) AND p.name LIKE \'said-%\''
         )
     ).all()
-    assert own, "what people wrote is a part of its own"
-    words = own[0].body.decode()
-    assert words in files["proposals.csv"].decode()
+    assert parts, "what people wrote is a part of its own"
+    redacted_text = parts[0].body.decode()
+    assert redacted_text in files["proposals.csv"].decode()
     place = places.community("FT-LH")
     before = kept.file(place, YEAR, "proposals.csv")
-    for row in own:
-        if row.body.decode() == words:
+    for row in parts:
+        if row.body.decode() == redacted_text:
             db.session.execute(
                 sa.text(
                     "UPDATE content_part SET body = NULL, salt = NULL "
@@ -317,10 +317,10 @@ def test_what_was_withheld_is_in_no_file(inside: Flask, files: Files) -> None:
                 {"l": row.log_id, "i": row.index, "n": row.name},
             )
     after = kept.file(place, YEAR, "proposals.csv")
-    assert words not in after.body.decode()
+    assert redacted_text not in after.body.decode()
     assert after.sha256 != before.sha256, "a withheld part is a new file at once"
-    assert not any(words.encode() in body for body in producing.files("FT-LH", YEAR).values())
-    assert said in after.body.decode()
+    assert not any(redacted_text.encode() in body for body in producing.files("FT-LH", YEAR).values())
+    assert unredacted_text in after.body.decode()
 
 
 # -- an informal reader ---------------------------------------------------------------------------------------
@@ -338,14 +338,14 @@ def test_a_journalist_finds_who_was_paid_what_and_what_was_late(read: Read) -> N
     }
     from micro_projects.extensions import db
 
-    known = db.session.execute(
+    stored_totals = db.session.execute(
         sa.text(
             "SELECT f.credit_code, f.name, sum(p.amount) FROM posting p JOIN contract c ON c.project_id = p.subject_id "
             "JOIN contractor f ON f.id = c.contractor_id JOIN ledger_account a ON a.id = p.debit_id "
             "WHERE a.kind = 'paid' GROUP BY f.credit_code, f.name"
         )
     ).all()
-    assert paid == {(code, name): Decimal(fen) / 100 for code, name, fen in known}
+    assert paid == {(code, name): Decimal(fen) / 100 for code, name, fen in stored_totals}
     expected = set()
     for title, ends_on, done, overdue, milestones in db.session.execute(
         sa.text(
@@ -369,11 +369,11 @@ def test_a_journalist_finds_who_was_paid_what_and_what_was_late(read: Read) -> N
 def test_payments_firms_and_projects_say_the_same_sum(read: Read) -> None:
     """Also where a payment came back: nobody has to know what to leave out."""
     projects = {row["code"]: Decimal(row["paid_cny"]) for row in read("projects")}
-    stands: defaultdict[str, Decimal] = defaultdict(Decimal)
+    net_paid: defaultdict[str, Decimal] = defaultdict(Decimal)
     for row in read("payments"):
-        stands[row["project"]] += Decimal(row["stands_cny"])
+        net_paid[row["project"]] += Decimal(row["stands_cny"])
     assert any(row["reversed_at"] for row in read("payments"))
-    assert stands == {code: paid for code, paid in projects.items() if paid}
+    assert net_paid == {code: paid for code, paid in projects.items() if paid}
     assert sum(Decimal(row["paid_cny"]) for row in read("firms")) == sum(projects.values())
 
 
@@ -385,12 +385,12 @@ def test_a_party_keeps_its_roles_when_lists_are_replaced(files: Files) -> None:
             key = release["ocid"], party["id"]
             assert roles.get(key, set()) <= set(party["roles"])
             roles[key] = set(party["roles"])
-    assert any({"tenderer", "supplier"} <= told for told in roles.values())
+    assert any({"tenderer", "supplier"} <= party_roles for party_roles in roles.values())
 
 
 def test_a_catalogue_names_every_file_that_is_there(client: Client) -> None:
     catalogue = client.get("/open-data/catalog.jsonld").get_json()
-    sets = {one["dct:identifier"]: one for one in catalogue["dcat:dataset"]}
+    sets = {dataset["dct:identifier"]: dataset for dataset in catalogue["dcat:dataset"]}
     assert {"FT-LH-2026", "firms"} <= sets.keys()
     for name in ("FT-LH-2026", "firms"):
         for file in sets[name]["dcat:distribution"]:

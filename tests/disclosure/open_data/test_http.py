@@ -79,9 +79,9 @@ def test_the_page_lists_every_file_there_is(client: Client, files: dict[str, byt
         for address in re.findall(r'href="([^"]+)"', page)
         if address.startswith(HERE + "/")
     }
-    in_words = {name for name in listed if name.endswith(".zh.csv")}
-    listed -= in_words
-    assert in_words == {f"{n[:-4]}.zh.csv" for n in listed if n.endswith(".csv") and "/" not in n}
+    chinese_files = {name for name in listed if name.endswith(".zh.csv")}
+    listed -= chinese_files
+    assert chinese_files == {f"{n[:-4]}.zh.csv" for n in listed if n.endswith(".csv") and "/" not in n}
     assert listed == {name for name in files if not name.startswith("dictionary")}
     for name in sorted(listed):
         answer = client.get(f"{HERE}/{name}")
@@ -129,7 +129,7 @@ def test_a_new_disclosure_makes_new_files_at_once(client: Client, inside: Flask)
     before, listed = client.get(address), client.get(CATALOGUE)
     with counted() as again:
         assert client.get(CATALOGUE).data == listed.data
-    assert not [one for one in again if "log_entry" in str(one)]
+    assert not [statement for statement in again if "log_entry" in str(statement)]
     inside.extensions["clock"].forward(timedelta(days=1))
     cycle = cycles.cycle("FT-LH", 2026)
     with begin_write() as now:
@@ -184,7 +184,7 @@ def test_search_engines_find_public_pages_only(client: Client, inside: Flask) ->
 
 
 def locations(document: bytes) -> list[str]:
-    return [one.text or "" for one in Xml.fromstring(document).iter() if one.tag.endswith("}loc")]
+    return [element.text or "" for element in Xml.fromstring(document).iter() if element.tag.endswith("}loc")]
 
 
 def test_pages_tell_readers_of_the_feeds(client: Client) -> None:
@@ -210,8 +210,8 @@ def test_codes_made_up_build_nothing_and_push_nothing_out(client: Client, inside
 
 
 def test_json_names_the_dictionary_that_explains_it(client: Client, inside: Flask) -> None:
-    whole = client.get(f"{HERE}/projects.json").json
+    document = client.get(f"{HERE}/projects.json").json
     base = inside.extensions["settings"].base_url.rstrip("/")
-    told = json.loads(client.get(whole["dictionary"].removeprefix(base)).data)
-    (table,) = [t for t in told["tables"] if t["table"] == whole["table"]]
-    assert [c["column"] for c in table["columns"]] == list(whole["rows"][0])
+    dictionary = json.loads(client.get(document["dictionary"].removeprefix(base)).data)
+    (table,) = [t for t in dictionary["tables"] if t["table"] == document["table"]]
+    assert [c["column"] for c in table["columns"]] == list(document["rows"][0])

@@ -129,18 +129,18 @@ def rows(log: Log, name: str) -> list[dict[str, str]]:
 
 
 def record(log: Log) -> dict[str, Any]:
-    for name, made, schema in (
+    for name, build_package, schema in (
         ("releases", ocds.releases, "release-package-schema.json"),
         ("records", ocds.records, "record-package-schema.json"),
         ("projects", oc4ids.projects, "oc4ids-project-package-schema.json"),
     ):
-        package = made(log.data)
+        package = build_package(log.data)
         assert package is not None
         value = json.loads(package)
         assert value[name]
         assert schemas.faults(schema, value) == []
-    (one,) = json.loads(ocds.records(log.data) or "")["records"]
-    compiled: dict[str, Any] = one["compiledRelease"]
+    (ocds_record,) = json.loads(ocds.records(log.data) or "")["records"]
+    compiled: dict[str, Any] = ocds_record["compiledRelease"]
     return compiled
 
 
@@ -159,10 +159,10 @@ def replaced() -> Log:
 
 
 def test_an_award_that_fell_and_a_contractor_replaced(replaced: Log) -> None:
-    whole = record(replaced)
-    awards = {a["id"][-2:]: a["status"] for a in whole["awards"]}
+    compiled = record(replaced)
+    awards = {a["id"][-2:]: a["status"] for a in compiled["awards"]}
     assert awards == {"A1": "cancelled", "A2": "active", "A3": "active"}
-    first, second = whole["contracts"]
+    first, second = compiled["contracts"]
     assert (first["status"], second["status"]) == ("terminated", "active")
     assert (first["value"]["amount"], second["value"]["amount"]) == (9000, 4000)
     assert first["awardID"].endswith("A2")
@@ -170,7 +170,7 @@ def test_an_award_that_fell_and_a_contractor_replaced(replaced: Log) -> None:
     assert [m["status"] for m in first["implementation"]["milestones"]] == ["met", "notMet"]
     assert [t["payee"]["name"] for t in first["implementation"]["transactions"]] == [B["name"]]
     assert second["period"]["endDate"] > replaced.told[-3].facts["ends_on"], "seven days later"
-    assert {p["name"] for p in whole["parties"]} >= {A["name"], B["name"]}
+    assert {p["name"] for p in compiled["parties"]} >= {A["name"], B["name"]}
 
 
 def test_rows_of_both_contracts(replaced: Log) -> None:
@@ -249,14 +249,14 @@ def test_money_with_fen_is_exact_in_json() -> None:
     assert rows(log, "payments")[0]["paid_cny"] == "1234567890123.07"
 
 
-def written(data: Dataset, said: str) -> None:
+def written(data: Dataset, label: str) -> None:
     """Every file can be made; those that published schemas know are valid."""
     for name, make in producing.MAKERS.items():
-        made = make(data)
+        content = make(data)
         schema = SCHEMAS.get(name)
-        if schema and made is not None:
-            assert schemas.faults(schema, json.loads(made)) == [], f"{name}, {said}"
-        assert made is not None or schema, f"{name}, {said}"
+        if schema and content is not None:
+            assert schemas.faults(schema, json.loads(content)) == [], f"{name}, {label}"
+        assert content is not None or schema, f"{name}, {label}"
 
 
 SCHEMAS = {
@@ -272,29 +272,31 @@ def test_every_prefix_of_a_life_can_be_written(replaced: Log) -> None:
 
 
 def test_any_disclosure_may_be_withheld(replaced: Log) -> None:
-    for place, told in enumerate(replaced.told):
-        bare = Disclosure("QH", place, told.at, told.kind, told.about_kind, told.about)
+    for index, disclosure in enumerate(replaced.told):
+        bare = Disclosure(
+            "QH", index, disclosure.at, disclosure.kind, disclosure.about_kind, disclosure.about
+        )
         written(
-            Dataset(WHERE, [*replaced.told[:place], bare, *replaced.told[place + 1 :]]),
-            f"{told.kind} withheld",
+            Dataset(WHERE, [*replaced.told[:index], bare, *replaced.told[index + 1 :]]),
+            f"{disclosure.kind} withheld",
         )
 
 
 def test_merging_is_ocds_merging() -> None:
     base = {"ocid": "o", "tag": ["x"], "initiationType": "tender"}
-    one = base | {
+    first = base | {
         "id": "1",
         "date": "a",
         "awards": [{"id": "1", "status": "pending", "suppliers": [{"id": "s"}]}],
         "list": ["a", "b"],
     }
-    two = base | {
+    second = base | {
         "id": "2",
         "date": "b",
         "awards": [{"id": "1", "status": "active"}, {"id": "2"}],
         "list": ["c"],
     }
-    assert ocds_merge.compiled([one, two]) == {
+    assert ocds_merge.compiled([first, second]) == {
         "ocid": "o",
         "id": "o-b",
         "date": "b",
@@ -303,7 +305,7 @@ def test_merging_is_ocds_merging() -> None:
         "awards": [{"id": "1", "status": "active", "suppliers": [{"id": "s"}]}, {"id": "2"}],
         "list": ["c"],
     }
-    assert one["awards"][0]["status"] == "pending", "what is merged stays as it was"
+    assert first["awards"][0]["status"] == "pending", "what is merged stays as it was"
 
 
 def test_an_objection_and_a_notice_put_off() -> None:
@@ -312,16 +314,16 @@ def test_an_objection_and_a_notice_put_off() -> None:
     period = {"days": 5, "ends_at": "2026-03-10T16:00:00+00:00", "provisional": False}
     log.tell("notice.D1", period=period, proposals=[], **about)
     log.tell("notice.extended", ends_at="2026-03-12T16:00:00+00:00", **about)
-    told = {
+    objection_facts = {
         "objection": "FT-LH-2026-D1-O1",
         "against": CODE,
         "channel": "web",
         "level": 0,
         "office": "officer",
     }
-    told |= {"received_at": START.isoformat(), "due_at": START.isoformat()}
-    log.tell("objection.received", outcome=None, state="received", **told, **about)
-    log.tell("objection.decided", outcome="fact", state="upheld", **told, **about)
+    objection_facts |= {"received_at": START.isoformat(), "due_at": START.isoformat()}
+    log.tell("objection.received", outcome=None, state="received", **objection_facts, **about)
+    log.tell("objection.decided", outcome="fact", state="upheld", **objection_facts, **about)
     (notice,) = rows(log, "notices")
     assert (notice["ends_at"], notice["extended"]) == ("2026-03-13T00:00:00+08:00", "1")
     assert (notice["objections"], notice["objections_upheld"]) == ("1", "1")

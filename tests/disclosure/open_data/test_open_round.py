@@ -107,8 +107,8 @@ def test_an_extension_says_how_many_voted_as_the_log_does_and_nothing_of_choices
     voting.to(first)
     assert voting.round.state == "open"
     assert voting.round.closes_at > first
-    told = client.get(f"{HERE}/disclosures.json").json["rows"]
-    (extended,) = [row for row in told if row["kind"] == "round.extended"]
+    disclosures = client.get(f"{HERE}/disclosures.json").json["rows"]
+    (extended,) = [row for row in disclosures if row["kind"] == "round.extended"]
     log = client.get("/log/QH/entries").get_data(as_text=True)
     assert "到截止时有3人投票" in log
     assert "到截止时有3人投票" in extended["text"]

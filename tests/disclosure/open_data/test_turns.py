@@ -27,8 +27,8 @@ def taken_over() -> Log:
     return log.move("money.reclaim", ("paid", "pool", 1_000))
 
 
-def pay(log: Log, firm: dict[str, str], number: int, kind: str, yuan: int) -> Log:
-    invoice = {"issuer": firm["credit_code"], "number": str(number)}
+def pay(log: Log, contractor: dict[str, str], number: int, kind: str, yuan: int) -> Log:
+    invoice = {"issuer": contractor["credit_code"], "number": str(number)}
     return log.move("money.pay", ("contracted", "paid", yuan), kind=kind, number=number, invoice=invoice)
 
 
@@ -37,10 +37,10 @@ def test_what_a_replaced_firm_is_paid_and_gives_back_is_its_own() -> None:
     paid = [(row["contract"], row["contractor_name"]) for row in rows(log, "payments")]
     assert paid == [("合1", B["name"]), ("合2", A["name"]), ("合1", B["name"])]
     log.move("money.terminate", ("contracted", "pool", 2_800)).move("money.reclaim", ("paid", "pool", 700))
-    firms = {row["contractor_name"]: row["paid_cny"] for row in rows(log, "firms")}
-    assert firms == {A["name"]: "0.00", B["name"]: "4500.00"}
+    paid_by_contractor = {row["contractor_name"]: row["paid_cny"] for row in rows(log, "firms")}
+    assert paid_by_contractor == {A["name"]: "0.00", B["name"]: "4500.00"}
     sums = [
-        [one["value"]["amount"] for one in contract["implementation"]["transactions"]]
+        [transaction["value"]["amount"] for transaction in contract["implementation"]["transactions"]]
         for contract in record(log)["contracts"]
     ]
     assert sums == [[2_000, 3_500, -1_000], [700, -700]]
@@ -92,7 +92,7 @@ def test_the_districts_table_gives_back_an_advance_to_the_same_firm_as_the_years
     log.move("money.replace", ("contracted", "committed", 9_000)).awarded(A, 2).contracted(A, "合2")
     pay(log, A, 1, "advance", 2_000).move("money.terminate", ("contracted", "pool", 7_000))
     of_year = rows(log.move("money.reclaim", ("paid", "pool", 2_000)), "firms")
-    log.told = [one for one in log.told if one.kind in PAYING]
+    log.told = [disclosure for disclosure in log.told if disclosure.kind in PAYING]
     assert rows(log, "firms") == of_year
 
 
@@ -125,8 +125,8 @@ def test_a_vote_of_the_council_that_is_void_stands_beside_no_later_outcome() -> 
     log.tell("proposal.moved", of="proposal", became="deliberating", was="advanced")
     decided = [{"purpose": "proposal.advance", "code": CODE, "choice": "lose"}]
     log.tell("session.minutes", about=f"{CYCLE}-S02", of="session", decided=decided)
-    said = [(row["stage"], row["council_yes"], row["council_no"]) for row in rows(log, "proposals")]
-    assert said[:2] == [("not_advanced", "", ""), ("advanced", "15", "2")]
+    outcomes = [(row["stage"], row["council_yes"], row["council_no"]) for row in rows(log, "proposals")]
+    assert outcomes[:2] == [("not_advanced", "", ""), ("advanced", "15", "2")]
     assert next(tables.rows(replace(log.data, undone_stands=True), "proposals"))["council_yes"] == 15
 
 
@@ -216,8 +216,8 @@ def test_what_waited_for_a_round_that_is_not_held_is_not_funded() -> None:
 
 def test_of_two_equal_advances_an_earlier_bundle_gave_back_the_older() -> None:
     log = owing_alike("money.terminate").move("money.reclaim", ("paid", "pool", 1_000))
-    for data, firm in ((log.data, A), (replace(log.data, firms_mixed=True), B)):
-        assert data.lives[CODE].transactions[-1].firm == firm
+    for data, contractor in ((log.data, A), (replace(log.data, firms_mixed=True), B)):
+        assert data.lives[CODE].transactions[-1].firm == contractor
 
 
 def test_an_advance_whose_repayment_was_struck_is_guessed_to_be_owed_again() -> None:
@@ -229,5 +229,5 @@ def test_an_advance_whose_repayment_was_struck_is_guessed_to_be_owed_again() -> 
     log.move("money.reclaim", ("paid", "pool", 1_000))
     log.move("money.strike", ("pool", "paid", 1_000), struck=[log.posting])
     log.move("money.reclaim", ("paid", "pool", 1_000))
-    firms = {row["contractor_name"]: row["paid_cny"] for row in rows(log, "firms")}
-    assert firms == {A["name"]: "800.00", B["name"]: "0.00"}
+    paid_by_contractor = {row["contractor_name"]: row["paid_cny"] for row in rows(log, "firms")}
+    assert paid_by_contractor == {A["name"]: "800.00", B["name"]: "0.00"}

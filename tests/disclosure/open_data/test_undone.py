@@ -33,7 +33,7 @@ def due(data: Dataset) -> list[list[str]]:
     """Month and day of the milestones, in OC4IDS and in OCDS."""
     (project,) = json.loads(oc4ids.projects(data) or "")["projects"]
     both = (project["contractingProcesses"][0]["summary"], done(data))
-    return [[one["dueDate"][5:10] for one in said["milestones"]] for said in both]
+    return [[milestone["dueDate"][5:10] for milestone in section["milestones"]] for section in both]
 
 
 def test_a_milestone_is_due_on_the_day_that_pauses_and_variations_gave_it() -> None:
@@ -48,7 +48,7 @@ def test_a_milestone_is_due_on_the_day_that_pauses_and_variations_gave_it() -> N
 
 
 def certificates(data: Dataset) -> list[str]:
-    kinds = {one["title"]: one.get("documentType") for one in done(data)["documents"]}
+    kinds = {document["title"]: document.get("documentType") for document in done(data)["documents"]}
     return [title for title, kind in kinds.items() if kind == "completionCertificate"]
 
 
@@ -58,8 +58,8 @@ def test_an_acceptance_that_fell_is_no_certificate_of_completion(became: str) ->
     log.tell("project.moved", text="验收不算数", became=became, was="accepted")
     assert certificates(log.data) == []
     (contract,) = record(log)["contracts"]
-    for one in contract["implementation"]["documents"]:
-        assert (one["description"], "documentType" in one) == ("验收不算数", False)
+    for document in contract["implementation"]["documents"]:
+        assert (document["description"], "documentType" in document) == ("验收不算数", False)
     log.tell("notice.E3", notice=f"{CODE}-E3.3", number=2)
     log.tell("project.moved", became="settling", was="accepted")
     assert certificates(log.data) == [f"{CODE}-E3.3"]
@@ -72,8 +72,8 @@ def test_every_late_step_of_a_cycle_is_told_with_whose_it_is() -> None:
     of_round: dict[str, Any] = {"about": ROUND, "of": "round"}
     log = Log().tell("forum.overdue", about=f"{CYCLE}-T01", of="forum", responsible="committee")
     log.tell("round.overdue", held_by="worker", overdue_step="entering", **of_round)
-    keepers = [{"role": "affairs"}, {"role": "auditor"}]
-    log.tell("round.keepers_late", keepers=keepers, step="return", **of_round)
+    trustees = [{"role": "affairs"}, {"role": "auditor"}]
+    log.tell("round.keepers_late", keepers=trustees, step="return", **of_round)
     log.tell("round.keepers_late", **of_round)
     assert [(row["step"], row["holder"]) for row in rows(log, "overdue")] == [
         ("forum", "committee"),
@@ -82,8 +82,8 @@ def test_every_late_step_of_a_cycle_is_told_with_whose_it_is() -> None:
         ("round.keepers_late", ""),
     ]
     for data in earlier(log):
-        said = [(row["step"], row["holder"]) for row in tables.rows(data, "overdue")]
-        assert said == [("forum", None), ("round", "worker")]
+        steps = [(row["step"], row["holder"]) for row in tables.rows(data, "overdue")]
+        assert steps == [("forum", None), ("round", "worker")]
 
 
 @pytest.mark.parametrize("since", [(), ("round.voided",)])

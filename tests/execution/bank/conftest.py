@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 @pytest.fixture
 def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     """The community, its cycle open, a supervisor drawn for every project."""
-    made = Bank(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made
+    builder = Bank(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder

@@ -30,9 +30,9 @@ BANK = "建设银行深圳青禾支行"
 
 def confirm(bank: Bank, heard: str, n: int = 1, login: str = "finance") -> None:
     with begin_write() as now:
-        firm = queries.served(credit(n), bank.as_(login))
-        account = queries.live_accounts(contractor=firm.firm.id)["entered"]
-        account_actions.confirm_account(bank.as_(login), firm, account, heard, "0000-1", now)
+        contractor = queries.served(credit(n), bank.as_(login))
+        account = queries.live_accounts(contractor=contractor.firm.id)["entered"]
+        account_actions.confirm_account(bank.as_(login), contractor, account, heard, "0000-1", now)
 
 
 def test_an_account_is_used_once_finance_heard_it(bank: Bank) -> None:
@@ -102,8 +102,8 @@ def test_other_communities_finance_is_refused(bank: Bank) -> None:
 
 def test_the_firm_hears_of_a_change_it_did_not_make(bank: Bank) -> None:
     bank.to_execution().entered()
-    told = db.session.query(Letter).filter(Letter.url == "/contractor/account").one()
-    assert told.person_id == bank.as_("contractor1").id
+    notification = db.session.query(Letter).filter(Letter.url == "/contractor/account").one()
+    assert notification.person_id == bank.as_("contractor1").id
 
 
 def test_money_of_a_place_goes_through_one_account(bank: Bank) -> None:
@@ -166,9 +166,9 @@ def test_letters_of_the_bank_go_to_whoever_speaks_for_the_firm_now(bank: Bank) -
     bank.imported(
         csv_of([Entry(bank.today(), Money.yuan(-4_000), text=f"{bank.code}-P1")], Money.yuan(9_000))
     )
-    for words in ("（尾号9999）已经核实", "银行已经付出"):
-        assert words in visits.sees("contractor4", "/letters")
-        assert words not in visits.sees("contractor1", "/letters")
+    for phrase in ("（尾号9999）已经核实", "银行已经付出"):
+        assert phrase in visits.sees("contractor4", "/letters")
+        assert phrase not in visits.sees("contractor1", "/letters")
 
 
 @pytest.mark.each_database

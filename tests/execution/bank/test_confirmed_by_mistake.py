@@ -50,8 +50,8 @@ def back_after_the_retention(bank: Bank, is_confirmed: bool) -> str:
 
 
 def test_what_returns_after_its_retention_was_paid_out_is_ordered_again(bank: Bank) -> None:
-    said, code = back_after_the_retention(bank, is_confirmed=False), f"{bank.code}-P3"
-    assert "登记“银行没有付”" in said
+    page_text, code = back_after_the_retention(bank, is_confirmed=False), f"{bank.code}-P3"
+    assert "登记“银行没有付”" in page_text
     says(bank, "3/1/undo")
     not_paid(bank, 1, code)
     says(bank, "3/1", what=key(bank, code))
@@ -62,14 +62,16 @@ def test_what_returns_after_its_retention_was_paid_out_is_ordered_again(bank: Ba
 
 
 def test_if_it_was_confirmed_the_retention_comes_back_first_and_both_are_paid_anew(bank: Bank) -> None:
-    said = back_after_the_retention(bank, is_confirmed=True)
-    assert ("转回账户" in said, "银行没有付" in said) == (True, False)
+    page_text = back_after_the_retention(bank, is_confirmed=True)
+    assert ("转回账户" in page_text, "银行没有付" in page_text) == (True, False)
     bring(bank, (300, f"退回 {bank.code}-P4"))
     pages = ProjectPages(bank)
     assert ["付错了" in pages.read("finance", f"/payments/{n}/reverse") for n in (3, 4)] == [True, False]
     reverses(bank, 4, "mistake")
-    [told] = [one for one in entries_of(bank.project.ref) if one.kind == "money.reverse"]
-    logged = Visits(bank.app, bank.clock).sees("", f"/disclosures/QH/{told.index}")
+    [reversal_entry] = [
+        log_entry for log_entry in entries_of(bank.project.ref) if log_entry.kind == "money.reverse"
+    ]
+    logged = Visits(bank.app, bank.clock).sees("", f"/disclosures/QH/{reversal_entry.index}")
     assert "钱回到质保金" in logged
     assert "付错了" not in logged + pages.read("finance", "/payments/4")
     reverses(bank, 3, "bank")
@@ -91,10 +93,10 @@ def test_a_confirmation_is_not_of_what_the_bank_paid_on_a_later_day(bank: Bank, 
     bank.pass_days(days)
     bank.clock.forward(timedelta(seconds=1))
     bring(bank, (-4_000, f"再付 {code}"))
-    said = pages.read("contractor1", "/payments/1")
+    page_text = pages.read("contractor1", "/payments/1")
     receipt = bank.app.test_client().get(f"/projects/{bank.code}/payments/1/receipt.pdf")
-    assert ("已收到" in said, receipt.status_code) == ((False, 404) if days else (True, 200))
-    assert ("另开收据" in said, "确认收到" in said) == (bool(days), False)
+    assert ("已收到" in page_text, receipt.status_code) == ((False, 404) if days else (True, 200))
+    assert ("另开收据" in page_text, "确认收到" in page_text) == (bool(days), False)
     assert seen(bank) == (4_000, 4_000, 0)
     says(bank, "3/1/undo")
     says(bank, "3/1", what=key(bank, code))
@@ -105,12 +107,16 @@ def test_the_firm_reads_that_the_bank_did_not_pay_until_it_has_the_order_again(b
     code, pages = f"{bank.paid_advance().code}-P1", ProjectPages(bank)
     ordered(bank, [code])
     not_paid(bank, 1, code)
-    said = pages.read("contractor1", "/payments/1")
-    assert ("没有付成" in said, "不用重新请款" in said, "还没有交给银行" in said) == (True, True, False)
-    assert "网银里看到退回" not in said
+    page_text = pages.read("contractor1", "/payments/1")
+    assert ("没有付成" in page_text, "不用重新请款" in page_text, "还没有交给银行" in page_text) == (
+        True,
+        True,
+        False,
+    )
+    assert "网银里看到退回" not in page_text
     ordered(bank, [code])
-    said = pages.read("contractor1", "/payments/1")
-    assert ("没有付成" in said, "不用重新请款" in said) == (False, False)
+    page_text = pages.read("contractor1", "/payments/1")
+    assert ("没有付成" in page_text, "不用重新请款" in page_text) == (False, False)
 
 
 def test_a_line_that_the_bank_dated_ahead_is_what_the_firm_confirmed(bank: Bank) -> None:
@@ -136,8 +142,8 @@ def test_an_order_that_was_made_before_does_not_take_it_to_the_bank_again(bank: 
     confirms(bank)
     says(bank, "1/1/undo")
     says(bank, "1/1", what="other_money")
-    said = visits.sends("finance", f"{ORDERS}/2/file", 409, form="csv")
-    assert ("确认过收款" in said, "都已经付出" in said) == (True, False)
+    page_text = visits.sends("finance", f"{ORDERS}/2/file", 409, form="csv")
+    assert ("确认过收款" in page_text, "都已经付出" in page_text) == (True, False)
     visits.sends("finance", f"{ORDERS}/2/sent", 409)
     page = visits.sees("finance", f"{ORDERS}/2")
     assert ("不能再用" in page, "确认过收款" in page) == (not is_sent, not is_sent)
@@ -176,8 +182,8 @@ def test_its_page_promises_no_payment_that_will_not_come_and_denies_none_that_we
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
     if not is_in_order:
         not_paid(bank, 2, code)
-    said = pages.read("contractor1", "/payments/1")
-    assert ("还没有交给银行" in said, "不再交给银行" in said) == (False, not is_in_order)
-    assert "冲回以后重新请款" in said
+    page_text = pages.read("contractor1", "/payments/1")
+    assert ("还没有交给银行" in page_text, "不再交给银行" in page_text) == (False, not is_in_order)
+    assert "冲回以后重新请款" in page_text
     reverses(bank, 1, "bank")
     assert "不算付给了承接单位" in pages.read("contractor1", "/payments/1")

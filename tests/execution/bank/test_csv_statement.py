@@ -210,9 +210,9 @@ def test_a_spreadsheet_as_downloaded() -> None:
         book.active.append(
             [float(cell) if re.fullmatch(r"\d+\.\d+", cell) else cell or None for cell in cells]
         )
-    kept = io.BytesIO()
-    book.save(kept)
-    assert [replace(line, line=0) for line in only(kept.getvalue()).lines] == [
+    buffer = io.BytesIO()
+    book.save(buffer)
+    assert [replace(line, line=0) for line in only(buffer.getvalue()).lines] == [
         replace(line, line=0) for line in only(PLAIN).lines
     ]
     rows = "".join(f"<tr><td>{'</td><td>'.join(row.split(','))}</td></tr>" for row in PLAIN.splitlines())
@@ -249,14 +249,14 @@ def test_columns_told_by_hand() -> None:
         .replace("摘要,用途", "事由,网点")
     )
     assert [line.amount for line in only(renamed).lines] == [line.amount for line in only(PLAIN).lines]
-    told = {"哪天": "on", "付了": "out", "给谁": "name", "事由": "text"}
-    read = csv_statement.read(renamed.encode(), TODAY, told=told)
+    column_mapping = {"哪天": "on", "付了": "out", "给谁": "name", "事由": "text"}
+    read = csv_statement.read(renamed.encode(), TODAY, told=column_mapping)
     assert read.notes[0].facts["heading"] == "网点"  # guessed, because it holds a payment code
     assert [replace(line, text="") for line in read.statements[0].lines] == [
         replace(line, text="") for line in only(PLAIN).lines
     ]
     assert read.statements[0].lines[0].text == only(PLAIN).lines[0].text
-    left = csv_statement.read(renamed.encode(), TODAY, told={**told, "网点": "", "对方账号": ""})
+    left = csv_statement.read(renamed.encode(), TODAY, told={**column_mapping, "网点": "", "对方账号": ""})
     assert (left.unread, left.statements[0].lines[0].number) == ([], "")
     assert [note.why for note in left.notes] == [csv_statement.NO_OWN]
 
@@ -285,9 +285,9 @@ def test_where_nothing_else_tells_their_order_a_typed_balance_does(typed: str) -
 @pytest.mark.parametrize("below", ["\u2212{}", "－{}", "({})", "（¥{}）", "{}-", "¥-{}"])
 def test_below_zero_however_it_is_written(below: str) -> None:
     out, nought = below.format("1250.50"), below.format("0.00")
-    one = f"交易日期,金额,余额\n2026-03-05,{out},{below.format('250.50')}\n2026-03-06,{nought},\n"
-    two = f"交易日期,支出,收入,余额\n2026-03-05,{out},,{below.format('250.50')}\n"
-    for read in (only(one), only(two)):
+    one_column = f"交易日期,金额,余额\n2026-03-05,{out},{below.format('250.50')}\n2026-03-06,{nought},\n"
+    two_columns = f"交易日期,支出,收入,余额\n2026-03-05,{out},,{below.format('250.50')}\n"
+    for read in (only(one_column), only(two_columns)):
         assert ([line.amount for line in read.lines], read.opening) == ([Money(-125050)], Money.yuan(1000))
 
 
@@ -361,7 +361,7 @@ def test_an_accounts_number_is_no_day_of_a_quiet_month() -> None:
 def test_a_sign_beside_a_mark_or_a_kind_of_business(lines: str, yuan: list[int]) -> None:
     rows = [f"2026-03-0{day},{line}" for day, line in enumerate(lines.split(), 1)]
     read = only("\n".join(["交易日期,交易类型,交易金额,余额", *rows]))
-    assert [line.amount for line in read.lines] == [Money.yuan(one) for one in yuan]
+    assert [line.amount for line in read.lines] == [Money.yuan(amount) for amount in yuan]
     assert read.opening == Money.yuan(1_000)
 
 

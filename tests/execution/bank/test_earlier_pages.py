@@ -35,14 +35,14 @@ def test_every_order_and_statement_is_reached_from_the_banks_page(bank: Bank) ->
         bank.pass_days(1)
     finance, newest = Visits(bank.app, bank.clock).browser("finance"), list(range(MANY, 2, -1))
 
-    def shown(address: str) -> tuple[list[int], list[int], list[str]]:
+    def read_page(address: str) -> tuple[list[int], list[int], list[str]]:
         page = finance.get(address).text
         return numbers(page, "orders"), numbers(page, "statements"), onward(page)
 
-    *first, ways = shown(HERE)
-    assert (first, len(ways)) == ([newest, newest], 2)
-    assert shown(ways[1])[:2] == (newest, [2, 1])
-    *second, [way] = shown(ways[0])
+    *first, next_links = read_page(HERE)
+    assert (first, len(next_links)) == ([newest, newest], 2)
+    assert read_page(next_links[1])[:2] == (newest, [2, 1])
+    *second, [next_link] = read_page(next_links[0])
     assert second == [[2, 1], newest]
-    assert shown(way) == ([2, 1], [2, 1], [])
+    assert read_page(next_link) == ([2, 1], [2, 1], [])
     assert "还没有导入对账单" not in finance.get(f"{HERE}?statements=1&orders=x").text

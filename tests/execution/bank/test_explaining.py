@@ -42,7 +42,7 @@ def wages(bank: Bank, month: int) -> None:
         ),  # the account of a firm that works here
         Entry(today, Money(-45_600), "青禾供电局", text="电费"),
     ]
-    lines = [replace(one, serial=f"{month}-{n}") for n, one in enumerate(entries)]
+    lines = [replace(entry, serial=f"{month}-{n}") for n, entry in enumerate(entries)]
     bank.imported(csv_of(lines, OPENING))
 
 
@@ -119,19 +119,19 @@ def test_a_rule_sees_the_lines_that_came_while_its_form_was_read(bank: Bank) -> 
     bank.with_account()
     wages(bank, 3)
     read = explain_queries.foreign(bank.place)
-    like = [one for one in read if one.words.text == "电费"]
-    keys, only = [one.key for one in like], explain_queries.among(like, read)
+    like = [line for line in read if line.words.text == "电费"]
+    keys, only = [line.key for line in like], explain_queries.among(like, read)
     wages(bank, 4)
-    finance, said = bank.as_("finance"), (("青禾 供电局", ""), "other_money", "电费")
+    finance, rule_args = bank.as_("finance"), (("青禾 供电局", ""), "other_money", "电费")
     with pytest.raises(Refused) as refused, begin_write() as now:
-        explain_actions.remember(finance, bank.place, keys, *said, now, only)
+        explain_actions.remember(finance, bank.place, keys, *rule_args, now, only)
     assert refused.value.refusal is refusals.RULE_TAKES_MORE
     with begin_write() as now:
-        explain_actions.remember(finance, bank.place, [*keys, "2-5"], *said, now, only)
+        explain_actions.remember(finance, bank.place, [*keys, "2-5"], *rule_args, now, only)
     wages(bank, 5)
     bank.confirm_explanations()
     assert (len(open_(bank)), Money(-45_600) in open_(bank)) == (12, False)
-    kept = db.session.execute(
+    matches = db.session.execute(
         select(BankMatch.by_hand, BankMatch.sent_back, BankMatch.reason, BankMatch.at)
     ).all()
-    assert kept == [(False, False, "电费", bank.clock.now())] * 3
+    assert matches == [(False, False, "电费", bank.clock.now())] * 3

@@ -90,17 +90,17 @@ def test_the_message_for_programs() -> None:
     root = ET.fromstring(as_xml(ORDER))
     assert root.tag == f"{{{NAMESPACE}}}Document"
 
-    def at(path: str) -> list[ET.Element]:
+    def find_all(path: str) -> list[ET.Element]:
         return root.findall(
             "/".join(f"{{*}}{name}" for name in f"CstmrCdtTrfInitn/{path}".split("/") if name)
         )
 
-    def parts(path: str) -> list[str]:
-        return [one.tag.partition("}")[2] for one in at(path)[0]]
+    def child_tags(path: str) -> list[str]:
+        return [element.tag.partition("}")[2] for element in find_all(path)[0]]
 
-    assert parts("") == ["GrpHdr", "PmtInf"]
-    assert parts("GrpHdr") == ["MsgId", "CreDtTm", "NbOfTxs", "CtrlSum", "InitgPty"]
-    assert parts("PmtInf") == [
+    assert child_tags("") == ["GrpHdr", "PmtInf"]
+    assert child_tags("GrpHdr") == ["MsgId", "CreDtTm", "NbOfTxs", "CtrlSum", "InitgPty"]
+    assert child_tags("PmtInf") == [
         *(
             "PmtInfId",
             "PmtMtd",
@@ -115,12 +115,18 @@ def test_the_message_for_programs() -> None:
         *("CdtTrfTxInf", "CdtTrfTxInf"),
     ]
     transfer = "PmtInf/CdtTrfTxInf"
-    assert parts(transfer) == ["PmtId", "Amt", "CdtrAgt", "Cdtr", "CdtrAcct", "RmtInf"]
-    codes = [one.text for one in at(f"{transfer}/PmtId/EndToEndId")]
+    assert child_tags(transfer) == ["PmtId", "Amt", "CdtrAgt", "Cdtr", "CdtrAcct", "RmtInf"]
+    codes = [element.text for element in find_all(f"{transfer}/PmtId/EndToEndId")]
     assert codes == ["FT-LH-2026-901-P1", "FT-LH-2026-902-P12"]
-    amounts = at(f"{transfer}/Amt/InstdAmt")
-    assert [(one.text, one.get("Ccy")) for one in amounts] == [("4000.50", "CNY"), ("0.01", "CNY")]
-    assert [one.text for one in at("GrpHdr/CtrlSum") + at("PmtInf/CtrlSum")] == ["4000.51", "4000.51"]
+    amounts = find_all(f"{transfer}/Amt/InstdAmt")
+    assert [(element.text, element.get("Ccy")) for element in amounts] == [
+        ("4000.50", "CNY"),
+        ("0.01", "CNY"),
+    ]
+    assert [element.text for element in find_all("GrpHdr/CtrlSum") + find_all("PmtInf/CtrlSum")] == [
+        "4000.51",
+        "4000.51",
+    ]
 
 
 def test_a_form_with_merged_cells_is_filled_in_below_its_headings() -> None:

@@ -31,10 +31,10 @@ def test_an_order_holds_what_left_the_ledger(bank: Bank) -> None:
     assert order.total == Money.yuan(7_000) - retention
     assert queries.to_order(bank.place.path) == []
     with begin_write() as now:
-        made = order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
-    assert (made.code, made.payer.number, made.total) == ("FT-LH-F1", OWN, order.total)
-    assert [one.code for one in made.transfers] == [f"{bank.code}-P1", f"{bank.code}-P2"]
-    assert {one.to.number for one in made.transfers} == {NUMBERS[1]}
+        order_file = order_actions.take_file(bank.as_("finance"), bank.place, order, "csv", now)
+    assert (order_file.code, order_file.payer.number, order_file.total) == ("FT-LH-F1", OWN, order.total)
+    assert [transfer.code for transfer in order_file.transfers] == [f"{bank.code}-P1", f"{bank.code}-P2"]
+    assert {transfer.to.number for transfer in order_file.transfers} == {NUMBERS[1]}
 
 
 @pytest.mark.each_database
@@ -102,12 +102,14 @@ def test_what_the_bank_did_not_pay_is_ordered_anew(bank: Bank) -> None:
         not_paid(1)
     assert order.state == "sent"
     officer = bank.as_("officer").id
-    told = db.session.scalars(select(Letter).where(Letter.person_id == officer).order_by(Letter.id.desc()))
-    assert "户名不符" in (newest := told.first()).facts  # type: ignore[union-attr]
+    notifications = db.session.scalars(
+        select(Letter).where(Letter.person_id == officer).order_by(Letter.id.desc())
+    )
+    assert "户名不符" in (newest := notifications.first()).facts  # type: ignore[union-attr]
     assert newest.url == f"/projects/{bank.code}/payments/1"  # type: ignore[union-attr]
     with begin_write() as now:
         left = order_actions.take_file(finance, bank.place, order, "csv", now)
-    assert [one.code for one in left.transfers] == [f"{bank.code}-P2"]
+    assert [transfer.code for transfer in left.transfers] == [f"{bank.code}-P2"]
     assert bank.ordered(1).total == Money.yuan(1_000)
     assert list(checks.orders()) == []
 
@@ -178,9 +180,9 @@ def test_an_order_that_the_bank_has_is_refused_by_its_own_row_and_with_a_way_tha
     with begin_write() as now:
         order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P1"], "余额不足", now)
     bank.confirmed(number="755900000000099999")
-    with pytest.raises(Refused, match="not_as_ordered") as said, begin_write() as now:
+    with pytest.raises(Refused, match="not_as_ordered") as error, begin_write() as now:
         order_actions.take_file(finance, bank.place, order, "csv", now)
-    what, next_ = translate_refusal(said.value.refusal, said.value.facts)
+    what, next_ = translate_refusal(error.value.refusal, error.value.facts)
     assert ("第2行" in what, "请登记“银行没有付”" in next_) == (True, True)
     with begin_write() as now:
         order_actions.not_paid(finance, bank.place, order, [f"{bank.code}-P2"], "账户已经注销", now)
@@ -216,7 +218,7 @@ def test_the_desk_asks_for_an_order_by_the_limit_that_its_release_had(bank: Bank
     thawed(bank, number)
     due = waited(bank, "release_payment").due_at
     Visits(bank.app, bank.clock).sends("finance", f"/projects/{bank.code}/payments/1/release")
-    assert [one.due_at for one in desk_queries.to_order(bank.as_("finance"))] == [due]
+    assert [task.due_at for task in desk_queries.to_order(bank.as_("finance"))] == [due]
 
 
 @pytest.mark.each_database
@@ -224,7 +226,7 @@ def test_the_desk_asks_for_no_order_of_frozen_money(bank: Bank) -> None:
     number = frozen(bank.paid_advance())
     assert desk_queries.to_order(bank.as_("finance")) == []
     thawed(bank, number)
-    assert [one.size for one in desk_queries.to_order(bank.as_("finance"))] == [1]
+    assert [task.size for task in desk_queries.to_order(bank.as_("finance"))] == [1]
 
 
 @pytest.mark.each_database
@@ -251,7 +253,7 @@ def test_an_order_goes_to_the_accounts_that_its_form_showed(bank: Bank) -> None:
     assert queries.orders(bank.place.id) == []
     bank.verified(1).paid("milestone", 3_000, 1)  # what was not chosen changes nothing
     visits.presses("finance", again, "/new")
-    assert [one.number for one in queries.to_order(bank.place.path)] == [2]
+    assert [payment.number for payment in queries.to_order(bank.place.path)] == [2]
 
 
 def test_what_a_statement_showed_before_it_was_released_is_not_ordered_again(bank: Bank) -> None:
@@ -264,5 +266,5 @@ def test_what_a_statement_showed_before_it_was_released_is_not_ordered_again(ban
         bank.ordered(1, 2)
     with begin_write() as now:
         assert match_actions.match_lines(bank.as_("finance"), bank.place, bank.account, now) == 1
-    assert [one.number for one in queries.to_order(bank.place.path)] == [1]
+    assert [payment.number for payment in queries.to_order(bank.place.path)] == [1]
     bank.ordered(1)

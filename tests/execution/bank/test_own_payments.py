@@ -35,10 +35,10 @@ def test_another_says_that_the_bank_did_not_pay(paid: Bank, tie) -> None:
     order, visits = paid.ordered(1), Visits(paid.app, paid.clock)
     with begin_write() as now:
         order_actions.send_order(paid.as_("worker2"), paid.place, order, now)
-    at, said = "/c/FT-LH/bank/orders/1/not-paid", {"payments": [f"{paid.code}-P1"], "reason": "户名不符"}
-    assert "请由另一位财务办理" in visits.sends("worker2", at, 403, **said)
+    at, fields = "/c/FT-LH/bank/orders/1/not-paid", {"payments": [f"{paid.code}-P1"], "reason": "户名不符"}
+    assert "请由另一位财务办理" in visits.sends("worker2", at, 403, **fields)
     assert not queries.to_order(paid.place.path)
-    visits.sends("finance", at, **said)
+    visits.sends("finance", at, **fields)
 
 
 def test_another_calls_an_order_off_once_its_file_was_taken(paid: Bank) -> None:
@@ -64,7 +64,7 @@ def test_another_undoes_its_match_and_matches_it_by_hand(paid: Bank) -> None:
     ]
     paid.imported(csv_of(lines, Money.yuan(9_000)))
     rows = [statement_queries.line(paid.place.id, 1, n).line for n in (1, 2)]
-    line, fee = sorted(rows, key=lambda one: one.amount)
+    line, fee = sorted(rows, key=lambda row: row.amount)
     by, other = paid.as_("worker2"), paid.as_("finance")
     with begin_write() as now:
         match_actions.settle(by, paid.place, paid.account, fee, "bank_error", "多扣的", now)
@@ -73,7 +73,7 @@ def test_another_undoes_its_match_and_matches_it_by_hand(paid: Bank) -> None:
         match_actions.undo_match(by, paid.place, line, "不是这一笔", now)
     with begin_write() as now:
         match_actions.undo_match(other, paid.place, line, "不是这一笔", now)
-    (key,) = [one.key for one in match_actions.open_movements(paid.account) if one.payment_id]
+    (key,) = [movement.key for movement in match_actions.open_movements(paid.account) if movement.payment_id]
     with refused("tied_to_firm"), begin_write() as now:
         match_actions.settle(by, paid.place, paid.account, line, key, "是这一笔", now)
     with begin_write() as now:
@@ -88,7 +88,9 @@ def test_another_says_which_line_is_its_repayment(bank: Bank, how: str, tie) -> 
     takes_office(bank.with_account().founded, "worker2", "finance", "FT-LH")
     tie(bank, "worker2")
     pages.press("finance", "/reclaim")
-    (back,) = [one for one in match_actions.open_movements(bank.account) if one.act == "reclaim"]
+    (back,) = [
+        movement for movement in match_actions.open_movements(bank.account) if movement.act == "reclaim"
+    ]
     bank.imported(csv_of([Entry(bank.today(), back.amount, "某人")], Money.yuan(9_000)))
     at = "/c/FT-LH/bank/statements/1/1"
     assert "请由另一位财务办理" in visits.sends("worker2", at, 403, what=back.key, reason="是这一笔")
@@ -103,10 +105,12 @@ def test_another_says_which_line_is_its_repayment(bank: Bank, how: str, tie) -> 
 def test_another_explains_a_line_that_names_it_or_its_payment(paid: Bank, tie) -> None:
     tie(paid, "worker2")
     theirs = [{"who": name(1)}, {"number": NUMBERS[1]}, {"text": f"{paid.code}-P1"}]
-    lines = [Entry(paid.today(), Money.yuan(-70), **said) for said in (*theirs, {"who": name(2)})]
+    lines = [
+        Entry(paid.today(), Money.yuan(-70), **entry_fields) for entry_fields in (*theirs, {"who": name(2)})
+    ]
     paid.imported(csv_of(lines, Money.yuan(9_000)))
-    visits, said = Visits(paid.app, paid.clock), {"what": "other_money", "reason": "别的事"}
+    visits, fields = Visits(paid.app, paid.clock), {"what": "other_money", "reason": "别的事"}
     for n in (1, 2, 3):
-        visits.sends("worker2", f"/c/FT-LH/bank/statements/1/{n}", 403, **said)
-        visits.sends("finance", f"/c/FT-LH/bank/statements/1/{n}", **said)
-    visits.sends("worker2", "/c/FT-LH/bank/statements/1/4", **said)
+        visits.sends("worker2", f"/c/FT-LH/bank/statements/1/{n}", 403, **fields)
+        visits.sends("finance", f"/c/FT-LH/bank/statements/1/{n}", **fields)
+    visits.sends("worker2", "/c/FT-LH/bank/statements/1/4", **fields)

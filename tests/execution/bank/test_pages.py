@@ -47,12 +47,12 @@ def upload(client: Client, data: bytes, **more: str):  # type: ignore[no-untyped
 def test_from_the_account_to_the_receipt(bank: Bank, client: Client) -> None:
     bank.to_execution().paid("advance", 4_000)
     payment = f"/projects/{bank.code}/payments/1"
-    firm = signed_in(client, "contractor1")
-    assert "填写单位的收款账户" in text(firm, "/desk")
+    contractor = signed_in(client, "contractor1")
+    assert "填写单位的收款账户" in text(contractor, "/desk")
     account = {"holder": name(1), "bank": "建设银行青禾支行", "number": NUMBERS[1], "bank_code": ""}
-    assert firm.post("/contractor/account", data=account | {"holder": "张三"}).status_code == 422
-    assert firm.post("/contractor/account", data=account).status_code == 303
-    shown = text(firm, "/contractor/account")
+    assert contractor.post("/contractor/account", data=account | {"holder": "张三"}).status_code == 422
+    assert contractor.post("/contractor/account", data=account).status_code == 303
+    shown = text(contractor, "/contractor/account")
     assert "尾号1111" in shown
     assert NUMBERS[1] not in shown
 
@@ -82,10 +82,10 @@ def test_from_the_account_to_the_receipt(bank: Bank, client: Client) -> None:
     assert "已对上" in text(finance, f"{HERE}/statements/1")
     assert "银行" in text(finance, payment)
 
-    firm = signed_in(client, "contractor1")
-    assert "确认收到" in text(firm, payment)
-    assert firm.post(f"{payment}/received").status_code == 303
-    receipt = firm.get(f"{payment}/receipt.pdf")
+    contractor = signed_in(client, "contractor1")
+    assert "确认收到" in text(contractor, payment)
+    assert contractor.post(f"{payment}/received").status_code == 303
+    receipt = contractor.get(f"{payment}/receipt.pdf")
     assert receipt.mimetype == "application/pdf"
     assert receipt.get_data()[:5] == b"%PDF-"
 
@@ -94,10 +94,10 @@ def test_a_bad_statement_names_its_lines_and_brings_in_nothing(bank: Bank, clien
     bank.with_account()
     finance = signed_in(client, "finance")
     answer = upload(finance, "日期,支出,收入,余额\n2026-03-05,x,,1\n昨天,1,,1\n".encode())
-    said = answer.get_data(as_text=True)
+    page = answer.get_data(as_text=True)
     assert answer.status_code == 422
-    assert "第 2 行：" in said
-    assert "第 3 行：" in said
+    assert "第 2 行：" in page
+    assert "第 3 行：" in page
     assert upload(finance, b"<!DOCTYPE x><a/>").status_code == 422
     assert "还没有导入对账单" in text(finance, HERE)
 
@@ -150,17 +150,17 @@ def test_other_communities_finance_and_other_roles_are_refused(bank: Bank, clien
 def test_statements_of_a_page_do_not_grow_with_its_lines(bank: Bank, client: Client) -> None:
     bank.paid_advance()
     finance = signed_in(client, "finance")
-    asked = []
+    query_counts = []
     for count in (1, 25):
         entries = [Entry(bank.today(), Money(-n), "甲", serial=f"{count}-{n}") for n in range(1, count + 1)]
         bank.imported(csv_of(entries, OPENING))
         for path in (f"{HERE}/lines", "/c/FT-LH/2026/bank"):
             finance.get(path)
-            with counted() as said:
+            with counted() as statements:
                 text(finance, path)
-            asked.append(len(said))
-    assert asked[:2] == asked[2:]
-    assert max(asked) <= 12
+            query_counts.append(len(statements))
+    assert query_counts[:2] == query_counts[2:]
+    assert max(query_counts) <= 12
 
 
 def test_each_month_is_disclosed_with_its_differences(bank: Bank) -> None:
@@ -181,11 +181,11 @@ def test_a_column_that_the_bank_calls_otherwise_is_told_by_hand(bank: Bank, clie
     page = upload(finance, lines.encode(), look="1").get_data(as_text=True)
     assert "这些列是什么" in page
     token = re.search('name="token" value="([^"]+)"', page)[1]
-    told = {"heading": ["哪天", "付了", "收了", "网点"], "column": ["on", "out", "in", ""]}
-    page = finance.post(f"{HERE}/statements/new", data={"token": token, "look": "1", **told}).text
+    column_mapping = {"heading": ["哪天", "付了", "收了", "网点"], "column": ["on", "out", "in", ""]}
+    page = finance.post(f"{HERE}/statements/new", data={"token": token, "look": "1", **column_mapping}).text
     assert "¥4,000.00" in page
     assert "没有读这些列" not in page
-    done = finance.post(f"{HERE}/statements/new", data={"token": token, **told})
+    done = finance.post(f"{HERE}/statements/new", data={"token": token, **column_mapping})
     assert done.headers["Location"].endswith("/statements/1")
 
 
@@ -197,9 +197,9 @@ def test_the_account_that_did_not_pass_is_the_one_that_was_shown(bank: Bank, cli
     bank.entered(1, NUMBERS[2])
     assert "又登记了一个账户（尾号2222）" in people.send(stale, status=409, reason="对方不知道").text
     form = people.follow("/desk", "回拨电话", "没有通过")
-    said = "尾号2222的账户没有通过核实电话没有人接"
-    assert said in people.send(form, reason="电话没有人接").text
-    assert said in people.as_("contractor1").follow("/desk", "填写单位的收款账户").text
+    message = "尾号2222的账户没有通过核实电话没有人接"
+    assert message in people.send(form, reason="电话没有人接").text
+    assert message in people.as_("contractor1").follow("/desk", "填写单位的收款账户").text
     bank.entered()
     assert "没有通过核实" not in people.get("/contractor/account")
 

@@ -56,7 +56,9 @@ def came_back(bank: Bank, where: str, code: str) -> bool:
 
 
 def key(bank: Bank, code: str) -> str:
-    return next(one.key for one in match_actions.open_movements(bank.account) if one.code == code)
+    return next(
+        movement.key for movement in match_actions.open_movements(bank.account) if movement.code == code
+    )
 
 
 def test_a_return_said_twice_leaves_the_later_order_alone_and_a_second_return_does_not(bank: Bank) -> None:
@@ -123,7 +125,9 @@ def test_an_order_is_one_sum_with_or_without_what_was_not_paid(bank: Bank, unpai
         says(bank, "1/1/undo")
     says(bank, "1/1", what="FT-LH-F1")
     assert statement_queries.undecided(bank.account.id) == []
-    assert [one.number for one in queries.to_order(bank.place.path)] == ([3] if line == -3_000 else [])
+    assert [payment.number for payment in queries.to_order(bank.place.path)] == (
+        [3] if line == -3_000 else []
+    )
 
 
 def test_an_order_that_came_back_whole_is_not_taken_for_paid_by_itself(bank: Bank) -> None:
@@ -133,7 +137,7 @@ def test_an_order_that_came_back_whole_is_not_taken_for_paid_by_itself(bank: Ban
     ordered(bank, codes)
     not_paid(bank, 1, *codes)
     bring(bank, (-3_000, "FT-LH-F1"), (3_000, "退汇 FT-LH-F1"))
-    assert [one.code for one in queries.to_order(bank.place.path)] == codes
+    assert [payment.code for payment in queries.to_order(bank.place.path)] == codes
     ordered(bank, codes)
     bring(bank, (-3_000, "FT-LH-F2"))
     assert [row.statement for row in statement_queries.undecided(bank.account.id)] == [1, 2]
@@ -157,18 +161,18 @@ def test_a_firm_s_payment_that_was_ordered_anew_is_not_reversed_for_its_first_re
 ) -> None:
     code = ordered_anew(bank)
 
-    def stands() -> None:
+    def assert_reversal_refused() -> None:
         with refused("ordered_anew"):
             bank.taken_back()
 
-    stands()
+    assert_reversal_refused()
     bank.clock.forward(timedelta(days=days))
     bring(bank, (-4_000, code), (4_000, words.format(code=code)))
-    stands()
+    assert_reversal_refused()
     says(bank, "2/1", what="bank_error")
-    stands()
+    assert_reversal_refused()
     bring(bank, (-4_000, f"再付 {code}"))
-    stands()
+    assert_reversal_refused()
     bring(bank, (4_000, name(1)))
     bank.taken_back()
 
@@ -178,12 +182,12 @@ def test_a_return_that_may_be_of_either_order_asks_for_a_reversal_once_no_other_
 ) -> None:
     code = ordered_anew(bank)
     both = [
-        Entry(bank.today(), Money.yuan(n), text=f"{said} {code}")
-        for n, said in ((-4_000, ""), (4_000, "退汇"))
+        Entry(bank.today(), Money.yuan(n), text=f"{prefix} {code}")
+        for n, prefix in ((-4_000, ""), (4_000, "退汇"))
     ]
     bank.imported(csv_of(both, Money.yuan(9_000)))
-    said = reads(bank, "statements/1/2")
-    assert ("现在不能冲回" in said, "冲回这笔付款" in said) == (True, False)
+    page_text = reads(bank, "statements/1/2")
+    assert ("现在不能冲回" in page_text, "冲回这笔付款" in page_text) == (True, False)
     bank.clock.forward(SHOWN_WITHIN)
     bank.imported(csv_of([Entry(bank.today(), Money(-1), text="手续费")], Money.yuan(9_000)))
     assert "请查明原因并冲回这笔付款" in reads(bank, "statements/1/2")
@@ -223,17 +227,20 @@ def test_a_payment_that_went_out_in_two_orders_sums_leaves_no_difference(bank: B
 
 
 def test_only_what_was_called_not_paid_is_set_against_its_return_and_not_by_who_is_tied(bank: Bank) -> None:
-    code, said = f"{bank.paid_advance().code}-P1", {"what": match_actions.EARLIER_ATTEMPT, "reason": "见回单"}
+    code, fields = (
+        f"{bank.paid_advance().code}-P1",
+        {"what": match_actions.EARLIER_ATTEMPT, "reason": "见回单"},
+    )
     takes_office(bank.founded, "worker2", "finance", "FT-LH")
     tied(bank, "worker2")
     ordered(bank, [code])
     bring(bank, (-4_000, code), (4_000, f"退汇 {code}"))
     visits, at = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements"
-    visits.sends("finance", f"{at}/2/1", 422, **said)
+    visits.sends("finance", f"{at}/2/1", 422, **fields)
     says(bank, "1/1/undo")
     not_paid(bank, 1, code)
     says(bank, "1/1", what=key(bank, code))
-    visits.sends("worker2", f"{at}/2/1", 403, **said)
+    visits.sends("worker2", f"{at}/2/1", 403, **fields)
     says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
     assert seen(bank) == (0, 4_000, 0)
     visits.sends("worker2", f"{at}/1/1/undo", 403, reason="对错了")
@@ -286,22 +293,22 @@ def test_the_return_of_an_equal_payment_does_not_stand_for_a_later_order_s(bank:
 
 
 def test_the_payment_s_page_promises_no_reversal_that_is_refused(bank: Bank) -> None:
-    def told() -> tuple[bool, bool]:
-        said = ProjectPages(bank).read("contractor1", "/payments/1")
-        return "退回的可能是上一次" in said, "财务查明原因后冲回" in said
+    def read_hints() -> tuple[bool, bool]:
+        page_text = ProjectPages(bank).read("contractor1", "/payments/1")
+        return "退回的可能是上一次" in page_text, "财务查明原因后冲回" in page_text
 
     code = ordered_anew(bank)
     bring(bank, (-4_000, code), (4_000, f"退汇 {code}"))
-    assert told() == (True, False)
+    assert read_hints() == (True, False)
     bring(bank, (-4_000, f"再付 {code}"), (4_000, f"再退汇 {code}"))
-    assert told() == (False, True)
+    assert read_hints() == (False, True)
 
 
 def test_the_refusal_names_the_ways_out_for_equal_sums_and_without_statements(bank: Bank) -> None:
     code = ordered_anew(bank)
-    with refused("ordered_anew") as said:
+    with refused("ordered_anew") as error:
         bank.taken_back()
-    assert all(way in str(said.value.refusal) for way in ("银行没有付", "同额的流水"))
+    assert all(remedy in str(error.value.refusal) for remedy in ("银行没有付", "同额的流水"))
     not_paid(bank, 2, code)
     bring(bank, (-4_000, "房租"))
     with refused("ordered_anew"):
@@ -316,9 +323,9 @@ def test_a_stranger_s_receipt_of_the_same_sum_is_no_return_until_finance_says_so
 ) -> None:
     code = ordered_anew(bank)
     bring(bank, (-4_000, code), (4_000, f"退汇 {code}"), (-4_000, f"再付 {code}"), (4_000, "某租户"))
-    with refused("ordered_anew") as said:
+    with refused("ordered_anew") as error:
         bank.taken_back()
-    assert "银行记错" not in str(said.value.refusal)
+    assert "银行记错" not in str(error.value.refusal)
     says(bank, "2/1", what=match_actions.EARLIER_ATTEMPT)
     says(bank, "3/1", what=key(bank, code))
     assert f"付出的款（{code}）已退回" in reads(bank, "statements/4/1")
@@ -328,7 +335,7 @@ def test_a_stranger_s_receipt_of_the_same_sum_is_no_return_until_finance_says_so
     if is_return:
         assert "付出的钱已退回，一出一进" in reads(bank, "statements/4")
         assert seen(bank) == (0, 8_000, 0)
-        assert [one for one in comparison(bank.cycle).not_in_bank if one.payment_id] == []
+        assert [movement for movement in comparison(bank.cycle).not_in_bank if movement.payment_id] == []
         assert [*checks.matches(), *checks.orders()] == []
 
 
@@ -345,14 +352,14 @@ def test_a_receipt_is_called_the_return_only_of_what_was_not_paid_and_not_by_who
     bring(bank, (-3_000, "FT-LH-F1") if whole else (-2_000, code), (2_000, "某人"), (1_999, "某人"))
     bring(bank, (2_000, other))
     visits, at = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements"
-    said = {"what": f"{match_actions.RETURN_OF}{code}", "reason": "见回单"}
-    visits.sends("finance", f"{at}/2/1", 422, **said)
+    fields = {"what": f"{match_actions.RETURN_OF}{code}", "reason": "见回单"}
+    visits.sends("finance", f"{at}/2/1", 422, **fields)
     says(bank, "1/1/undo")
     not_paid(bank, 1, code)
     says(bank, "1/1", what="FT-LH-F1" if whole else key(bank, code))
     for who, line, status in (("finance", 3, 422), ("finance", 4, 422), ("worker2", 2, 403)):
-        visits.sends(who, f"{at}/{line}/1", status, **said)
-    says(bank, "2/1", what=said["what"])
+        visits.sends(who, f"{at}/{line}/1", status, **fields)
+    says(bank, "2/1", what=fields["what"])
     visits.sends("worker2", f"{at}/2/1/undo", 403, reason="对错了")
     ordered(bank, [code])
 

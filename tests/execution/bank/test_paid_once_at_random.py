@@ -74,7 +74,7 @@ class Play:
             self.misled |= not self.attempts[-1].fails
 
     def book(self, one: Attempt | None = None) -> None:
-        one = one or next((one for one in self.attempts if one.to_book), None)
+        one = one or next((candidate for candidate in self.attempts if candidate.to_book), None)
         if one is not None:
             own, other = one.to_book.pop(0)
             self.has -= own
@@ -90,14 +90,14 @@ class Play:
         """The bank takes three days at most, and charges a fee each day."""
         for _ in range(days or self.dice.choice((1, 1, 8))):
             self.bank.clock.forward(timedelta(days=1))
-            for one in self.attempts:
-                while one.to_book and one.on + timedelta(days=3) <= self.bank.today():
-                    self.book(one)
+            for attempt in self.attempts:
+                while attempt.to_book and attempt.on + timedelta(days=3) <= self.bank.today():
+                    self.book(attempt)
         self.booked.append(Entry(self.bank.today(), Money(-1), text="手续费", serial=f"S{len(self.booked)}"))
 
     def bring(self) -> None:
         if new := self.booked[self.brought :]:
-            held = OPENING + Money.sum(one.amount for one in self.booked[: self.brought])
+            held = OPENING + Money.sum(entry.amount for entry in self.booked[: self.brought])
             self.bank.imported(csv_of(new, held))
             self.brought = len(self.booked)
 
@@ -112,7 +112,7 @@ class Play:
                 bank.confirm_explanations()
 
     def reverse(self) -> None:
-        if any(one.amount == SUM for one in self.booked):
+        if any(entry.amount == SUM for entry in self.booked):
             self.bank.taken_back()
             self.is_reversed = True
 
@@ -126,19 +126,23 @@ class Play:
 def test_the_firm_has_no_more_than_was_approved_or_everybody_sees_it(bank: Bank, yuan, seed: int) -> None:
     bank.to_execution()
     bank.advanced(*yuan).with_account().confirmed()
-    play = Play(bank, Random(seed), careless=seed % 4 == 3, beside=Money.yuan(sum(yuan[1:])))
+    simulation = Play(bank, Random(seed), careless=seed % 4 == 3, beside=Money.yuan(sum(yuan[1:])))
     steps = ["order"]
     for _ in range(4):
-        steps += play.dice.sample(["not_paid", "order", "book", "book", "wait", "bring", "explain"], 7)
-        steps.insert(play.dice.randrange(len(steps) - 2, len(steps) + 1), "reverse")
+        steps += simulation.dice.sample(["not_paid", "order", "book", "book", "wait", "bring", "explain"], 7)
+        steps.insert(simulation.dice.randrange(len(steps) - 2, len(steps) + 1), "reverse")
     for step in steps:
-        play.does(step)
-    play.wait(8)
-    play.bring()
+        simulation.does(step)
+    simulation.wait(8)
+    simulation.bring()
     assert [*checks.matches(), *checks.orders()] == []
-    if play.has > (ZERO if play.is_reversed else SUM):  # what was reversed is asked for and paid anew
-        assert play.misled, steps
+    if simulation.has > (
+        ZERO if simulation.is_reversed else SUM
+    ):  # what was reversed is asked for and paid anew
+        assert simulation.misled, steps
         compared = comparison(bank.cycle)
-        assert {SUM, -SUM} & {one.amount for one in (*compared.not_in_bank, *compared.not_in_ledger)}
-    elif not play.has and not play.is_reversed and not queries.to_order(bank.place.path):
+        assert {SUM, -SUM} & {
+            difference.amount for difference in (*compared.not_in_bank, *compared.not_in_ledger)
+        }
+    elif not simulation.has and not simulation.is_reversed and not queries.to_order(bank.place.path):
         bank.taken_back()  # the firm has nothing: nothing keeps its money from it

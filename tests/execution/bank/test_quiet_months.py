@@ -14,15 +14,15 @@ pytestmark = pytest.mark.founded
 
 
 def test_each_quiet_month_is_brought_in_once(bank: Bank) -> None:
-    def brought() -> int:
+    def import_empty_statement() -> int:
         data, balance = columns.SAMPLE.encode(), Money.yuan(100)
         ready = file.ready(bank.account, data, file.read(data, bank.today(), balance, balance).statements)
         with begin_write() as now:
             return actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now).number
 
     bank.with_account()
-    assert brought() == 1
+    assert import_empty_statement() == 1
     with refused(refusals.KNOWN_STATEMENT.code):
-        brought()
+        import_empty_statement()
     bank.pass_days(31)
-    assert brought() == 2
+    assert import_empty_statement() == 2

@@ -73,9 +73,9 @@ def test_instalments_are_booked_reconciled_and_reversible(bank, tmp_path):
     bring(bank, (1_000, name(1)))
     assert 1_000 not in expected(bank)
     now, year = bank.clock.now(), timedelta(days=365)
-    assert Money.sum(one.paid for one in vouchers.paid(bank.place.path, now - year, now + year)) == get_paid(
-        bank
-    )
+    assert Money.sum(
+        voucher.paid for voucher in vouchers.paid(bank.place.path, now - year, now + year)
+    ) == get_paid(bank)
     assert findings() == []
     verifies(bank, tmp_path)
 

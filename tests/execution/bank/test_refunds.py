@@ -91,15 +91,15 @@ def test_it_is_ordered_to_the_account_that_was_confirmed_and_found_in_the_statem
     assert (transfer.to.name, transfer.to.number, transfer.code) == (PHARMACY, NUMBER, line.code)
 
     cycle = cycles.by_id(owing.cycle_id)
-    assert "refund" in {one.act for one in difference_queries.comparison(cycle).not_in_bank}
+    assert "refund" in {movement.act for movement in difference_queries.comparison(cycle).not_in_bank}
     owing.imported(csv_of([Entry(owing.today(), Money.yuan(-400), text=line.code)], Money.yuan(9_000)))
-    (way,) = order_payments.refund_ways(owing.project.id)
-    assert way.booked_on == owing.today()
-    assert "refund" not in {one.act for one in difference_queries.comparison(cycle).not_in_bank}
+    (refund_status,) = order_payments.refund_ways(owing.project.id)
+    assert refund_status.booked_on == owing.today()
+    assert "refund" not in {movement.act for movement in difference_queries.comparison(cycle).not_in_bank}
 
     people, at = Visits(owing.app, owing.clock), "/c/FT-LH/bank/statements/1/1"
     people.sends("finance", f"{at}/undo", reason="对错了")
-    (key,) = [one.key for one in match_actions.open_movements(owing.account) if one.refund_id]
+    (key,) = [movement.key for movement in match_actions.open_movements(owing.account) if movement.refund_id]
     people.sends("finance", at, what=key, reason="没有对错")
     assert count_notifications("worker1", "银行已经退给") == 1
 
@@ -118,35 +118,40 @@ def test_what_the_bank_returned_is_ordered_once_more(owing: Bank) -> None:
     finance, cycle = owing.as_("finance"), cycles.by_id(owing.cycle_id)
     (line,) = queries.to_order(owing.place.path)
 
-    def sent() -> None:
+    def send_order() -> None:
         with begin_write() as now:
             order = order_actions.make_order(finance, owing.place, [line.code], now)
         with begin_write() as now:
             order_actions.send_order(finance, owing.place, order, now)
 
-    def shown(yuan: int, opening: int, serial: str, text: str = "") -> BankLine:
+    def import_line(yuan: int, opening: int, serial: str, text: str = "") -> BankLine:
         entry = Entry(owing.today(), Money.yuan(yuan), text=text or line.code, serial=serial)
         came = owing.imported(csv_of([entry], Money.yuan(opening)))
         return statement_queries.lines_of(came.id)[0].line
 
-    sent()
-    shown(-400, 9_000, "1")
-    back = shown(400, 8_600, "2", f"退汇{line.code}")
-    (said,) = line_words.told(owing.place.path, statement_queries.undecided(owing.account.id), clear=False)
-    assert (said.state, said.what) == ("款项退回", f"退给出资方的款（{line.code}）又回到账户，请您认定")
+    send_order()
+    import_line(-400, 9_000, "1")
+    back = import_line(400, 8_600, "2", f"退汇{line.code}")
+    (description,) = line_words.told(
+        owing.place.path, statement_queries.undecided(owing.account.id), clear=False
+    )
+    assert (description.state, description.what) == (
+        "款项退回",
+        f"退给出资方的款（{line.code}）又回到账户，请您认定",
+    )
     before = difference_queries.comparison(cycle)
-    assert [one.amount for one in before.not_in_ledger] == [Money.yuan(400)]
+    assert [difference.amount for difference in before.not_in_ledger] == [Money.yuan(400)]
     with begin_write() as now:
         choice = f"{match_actions.CAME_BACK}{line.code}"
         match_actions.settle(finance, owing.place, owing.account, back, choice, "回单写账号有误", now)
     compared = difference_queries.comparison(cycle)
     assert compared.not_in_ledger == []
-    assert {one.ground for one in compared.explained} == {"sent_back"}
-    sent()
-    shown(-400, 9_000, "3")
-    (way,) = order_payments.refund_ways(owing.project.id)
-    assert way.booked_on == owing.today()
-    assert "refund" not in {one.act for one in difference_queries.comparison(cycle).not_in_bank}
+    assert {difference.ground for difference in compared.explained} == {"sent_back"}
+    send_order()
+    import_line(-400, 9_000, "3")
+    (refund_status,) = order_payments.refund_ways(owing.project.id)
+    assert refund_status.booked_on == owing.today()
+    assert "refund" not in {difference.act for difference in difference_queries.comparison(cycle).not_in_bank}
 
 
 def test_sent_back_by_the_bank_it_is_paid_once_more_over_the_pages(owing: Bank, client: Client) -> None:
@@ -156,7 +161,7 @@ def test_sent_back_by_the_bank_it_is_paid_once_more_over_the_pages(owing: Bank, 
     (line,) = queries.to_order(owing.place.path)
     people, here = People(client).as_("finance"), "/c/FT-LH/bank"
 
-    def shown(yuan: int, opening: int, serial: str) -> None:
+    def upload_line(yuan: int, opening: int, serial: str) -> None:
         entry = Entry(owing.today(), Money.yuan(yuan), text=line.code, serial=serial)
         file = (io.BytesIO(csv_of([entry], Money.yuan(opening))), "statement.csv")
         assert client.post(f"{here}/statements/new", data={"file": file}).status_code == 303
@@ -165,9 +170,9 @@ def test_sent_back_by_the_bank_it_is_paid_once_more_over_the_pages(owing: Bank, 
         people.post(f"{here}/orders/new", payments=[line.code])
         assert "共¥400.00，1笔" in people.get(f"{here}/orders/{number}")
         people.post(f"{here}/orders/{number}/sent")
-        shown(-400, opening, f"out{number}")
+        upload_line(-400, opening, f"out{number}")
         if number == 1:
-            shown(400, 8_600, "back")
+            upload_line(400, 8_600, "back")
             choice = f"{match_actions.CAME_BACK}{line.code}"
             assert choice in people.get(f"{here}/statements/2/1")
             people.post(f"{here}/statements/2/1", what=choice, reason="回单写账号有误")
@@ -179,22 +184,22 @@ def test_sent_back_by_the_bank_it_is_paid_once_more_over_the_pages(owing: Bank, 
 def test_another_sum_is_not_taken_for_it(owing: Bank) -> None:
     (line,) = queries.to_order(owing.place.path)
     came = owing.imported(csv_of([Entry(owing.today(), Money.yuan(-399), text=line.code)], Money.yuan(9_000)))
-    (said,) = line_words.told(owing.place.path, statement_queries.lines_of(came.id), clear=False)
-    assert "账上记的是¥400.00，银行是¥399.00" in said.what
-    (way,) = order_payments.refund_ways(owing.project.id)
-    assert way.booked_on is None
+    (description,) = line_words.told(owing.place.path, statement_queries.lines_of(came.id), clear=False)
+    assert "账上记的是¥400.00，银行是¥399.00" in description.what
+    (refund_status,) = order_payments.refund_ways(owing.project.id)
+    assert refund_status.booked_on is None
     compared = difference_queries.comparison(cycles.by_id(owing.cycle_id))
-    assert [one.amount for one in compared.not_in_ledger] == [Money.yuan(-399)]
+    assert [difference.amount for difference in compared.not_in_ledger] == [Money.yuan(-399)]
 
 
 def test_whoever_entered_an_account_that_did_not_pass_reads_why(owing: Bank, client: Client) -> None:
     enter(owing)
     people, sources = Pressing(client), f"/projects/{owing.code}/sources"
     form = people.as_("finance").follow(sources, "打电话核实收款账户", "没有通过")
-    said = "尾号4567的账户没有通过核实报的是另一个账号"
-    assert said in people.send(form, reason="报的是另一个账号").text
+    message = "尾号4567的账户没有通过核实报的是另一个账号"
+    assert message in people.send(form, reason="报的是另一个账号").text
     assert "请照出资协议重新登记" in people.as_("worker1").get("/letters")
-    assert said in people.follow(sources, "登记收款账户").text
+    assert message in people.follow(sources, "登记收款账户").text
 
 
 def test_an_account_that_was_erased_with_whoever_entered_it_is_asked_for_again(owing: Bank) -> None:
@@ -202,8 +207,8 @@ def test_an_account_that_was_erased_with_whoever_entered_it_is_asked_for_again(o
     confirm(owing)
     with begin_write():
         db.session.get_one(PersonKey, owing.as_("worker1").id).wrapped = None
-    assert [one.is_ready for one in queries.to_order(owing.place.path)] == [False]
-    assert [one.name for one in desk_queries.to_enter(owing.as_("officer"))] == [PHARMACY]
+    assert [refund.is_ready for refund in queries.to_order(owing.place.path)] == [False]
+    assert [task.name for task in desk_queries.to_enter(owing.as_("officer"))] == [PHARMACY]
 
 
 def test_it_comes_back_though_nobody_said_that_the_bank_had_the_order(owing: Bank, client: Client) -> None:
@@ -224,8 +229,8 @@ def test_what_went_out_and_came_back_is_no_red_flag(owing: Bank, client: Client)
     (line,) = queries.to_order(owing.place.path)
     both = [Entry(owing.today(), Money.yuan(yuan), text=line.code) for yuan in (-400, 400)]
     owing.imported(csv_of(both, Money.yuan(9_000)))
-    said = {"what": f"{match_actions.CAME_BACK}{line.code}", "reason": "账号有误"}
-    People(client).as_("finance").post("/c/FT-LH/bank/statements/1/2", **said)
+    fields = {"what": f"{match_actions.CAME_BACK}{line.code}", "reason": "账号有误"}
+    People(client).as_("finance").post("/c/FT-LH/bank/statements/1/2", **fields)
     assert money_queries.money([owing.place.path], owing.now).lines == []
 
 
@@ -252,7 +257,10 @@ def test_who_entered_the_account_waits_for_another_to_call_back(owing: Bank) -> 
     enter(owing)
     takes_office(owing.founded, "worker1", "finance", "FT")
     lines = [desk_lines(owing.as_(login), owing.now, f"核实{PHARMACY}") for login in ("worker1", "finance")]
-    assert [(one["waits"], one["blocked"]) for (one,) in lines] == [(True, ["由另一位财务核实"]), (False, [])]
+    assert [(task["waits"], task["blocked"]) for (task,) in lines] == [
+        (True, ["由另一位财务核实"]),
+        (False, []),
+    ]
 
 
 def test_so_does_an_administrator(owing: Bank) -> None:

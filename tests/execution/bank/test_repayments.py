@@ -71,7 +71,7 @@ def bring(bank: Bank, *lines: tuple[int, str]) -> None:
 
 def expected(bank: Bank) -> list[int]:
     db.session.rollback()
-    return [one.amount.fen // 100 for one in comparison(bank.cycle).not_in_bank]
+    return [movement.amount.fen // 100 for movement in comparison(bank.cycle).not_in_bank]
 
 
 def test_no_other_money_passes_through_the_account_in_one_posting() -> None:
@@ -88,8 +88,8 @@ def test_it_comes_in_whole_and_each_share_goes_out(bank: Bank, how: str, given, 
     assert "收回预付款" in Visits(bank.app, bank.clock).opens("finance", f"{LINES}/1/1").text
     assert "银行流水里有这笔钱" in press(bank, "finance", "new", 409)
     to_order = queries.to_order(bank.place.path)[-len(given) :]
-    assert [-one.amount.fen // 100 for one in to_order] == shares
-    bring(bank, *((yuan, one.code) for yuan, one in zip(shares, to_order, strict=True)))
+    assert [-refund.amount.fen // 100 for refund in to_order] == shares
+    bring(bank, *((yuan, refund.code) for yuan, refund in zip(shares, to_order, strict=True)))
     compared = comparison(bank.cycle)
     assert (compared.bank.received, compared.bank.paid) == (Money.yuan(2_800), Money.yuan(280))
     assert (compared.not_in_ledger, {2_800, *shares} & set(expected(bank))) == ([], set())
@@ -106,7 +106,7 @@ def ordered(bank: Bank, codes: list[str]) -> None:
 
 def refunds_to_order(bank: Bank) -> list[str]:
     db.session.rollback()
-    return [one.code for one in queries.to_order(bank.place.path) if one.is_refund]
+    return [line.code for line in queries.to_order(bank.place.path) if line.is_refund]
 
 
 def as_one_sum(bank: Bank) -> list[str]:
@@ -119,9 +119,9 @@ def as_one_sum(bank: Bank) -> list[str]:
     return codes
 
 
-def says(bank: Bank, where: str, **said: str) -> None:
+def says(bank: Bank, where: str, **fields: str) -> None:
     bank.clock.forward(timedelta(seconds=1))
-    Visits(bank.app, bank.clock).sends("finance", f"{LINES}/{where}", reason="见回单", **said)
+    Visits(bank.app, bank.clock).sends("finance", f"{LINES}/{where}", reason="见回单", **fields)
     bank.confirm_explanations()
 
 
@@ -136,7 +136,7 @@ def seen(bank: Bank) -> tuple[int, int, int]:
 
 def test_an_order_with_a_share_in_it_is_found_as_one_sum(bank: Bank) -> None:
     as_one_sum(bank)
-    assert [one.booked_on for one in refund_ways(bank.project.id)] == [bank.today()] * 2
+    assert [refund.booked_on for refund in refund_ways(bank.project.id)] == [bank.today()] * 2
     assert list(checks.matches()) == []
 
 
@@ -146,7 +146,7 @@ def test_a_refund_that_comes_back_out_of_one_sum_is_paid_once_more(bank: Bank) -
     bring(bank, (280, code))
     says(bank, "2/1", what=f"{match_actions.CAME_BACK}{code}")
     assert (seen(bank), refunds_to_order(bank)) == ((400, 280, 0), [code])
-    assert [one.booked_on for one in refund_ways(bank.project.id)] == [bank.today(), None]
+    assert [refund.booked_on for refund in refund_ways(bank.project.id)] == [bank.today(), None]
     ordered(bank, [code])
     bring(bank, (-280, code))
     assert (seen(bank), refunds_to_order(bank)) == ((680, 280, 0), [])

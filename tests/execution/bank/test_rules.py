@@ -17,8 +17,8 @@ FIRM = frozenset({b"firm"})
 
 
 def paid(n: int = 1, yuan: int = 4_000, **more: object) -> Movement:
-    known = {"code": f"FT-LH-2026-901-P{n}", "payment_id": n, "names": FIRM} | more
-    return Movement(f"k{n}", (n,), "pay", Money.yuan(-yuan), DAY, **known)  # type: ignore[arg-type]
+    fields = {"code": f"FT-LH-2026-901-P{n}", "payment_id": n, "names": FIRM} | more
+    return Movement(f"k{n}", (n,), "pay", Money.yuan(-yuan), DAY, **fields)  # type: ignore[arg-type]
 
 
 def shown(n: int = 1, yuan: int = 4_000, **more: object) -> Shown:
@@ -50,8 +50,8 @@ def test_money_that_came_back_is_only_the_reversal_of_its_payment() -> None:
 
 
 def test_codes_are_found_however_a_bank_writes_them() -> None:
-    said = "转账 ｆｔ-lh-2026-901-P1，FT-LH-F12; FT-LH-2026-901 ABC-P"
-    assert rules.codes_in(said) == {"FT-LH-2026-901-P1", "FT-LH-F12"}
+    text = "转账 ｆｔ-lh-2026-901-P1，FT-LH-F12; FT-LH-2026-901 ABC-P"
+    assert rules.codes_in(text) == {"FT-LH-2026-901-P1", "FT-LH-F12"}
 
 
 def test_sums_and_differences_are_one_equation() -> None:
@@ -74,10 +74,10 @@ def test_a_missing_statement_is_seen() -> None:
     def covers(first: int, last: int, opening: int, closing: int) -> Covered:
         return Covered(date(2026, 3, first), date(2026, 3, last), Money(opening), Money(closing))
 
-    one, two, three = covers(1, 10, 0, 5), covers(11, 20, 5, 9), covers(21, 30, 9, 1)
-    assert gap_after([three, one, two]) is None
-    assert gap_after([one, three]) == date(2026, 3, 10)
-    assert gap_after([covers(1, 20, 0, 9), covers(5, 6, 3, 4), three]) is None
+    early, middle, late = covers(1, 10, 0, 5), covers(11, 20, 5, 9), covers(21, 30, 9, 1)
+    assert gap_after([late, early, middle]) is None
+    assert gap_after([early, late]) == date(2026, 3, 10)
+    assert gap_after([covers(1, 20, 0, 9), covers(5, 6, 3, 4), late]) is None
     assert gap_after([]) is None
 
 

@@ -28,7 +28,9 @@ REASON = "银行年度服务费"
 
 
 def import_payments(bank, *yuan):
-    entries = [Entry(bank.today(), Money.yuan(-one), "张三", "6222000000000088", "劳务费") for one in yuan]
+    entries = [
+        Entry(bank.today(), Money.yuan(-amount), "张三", "6222000000000088", "劳务费") for amount in yuan
+    ]
     bank.with_account().imported(csv_of(entries, Money.yuan(90_000)))
     return Visits(bank.app, bank.clock)
 
@@ -39,7 +41,7 @@ def explain(people, number):
 
 def pending(bank):
     db.session.rollback()
-    return [one.review.id for one in review_queries.list_pending(bank.place.id)]
+    return [row.review.id for row in review_queries.list_pending(bank.place.id)]
 
 
 def unexplained(bank):
@@ -52,7 +54,7 @@ def unexplained(bank):
 def test_a_large_line_needs_a_second_person_and_is_flagged(bank):
     people = import_payments(bank, 18_000)
     explain(people, 1)
-    assert [one.amount for one in comparison(bank.cycle).not_in_ledger] == [Money.yuan(-18_000)]
+    assert [difference.amount for difference in comparison(bank.cycle).not_in_ledger] == [Money.yuan(-18_000)]
     assert "等第二人复核" in people.sees("finance", f"{HERE}/lines")
     assert "等您核对" not in people.sees("finance", "/desk")
     assert FLAG in people.sees("auditor", "/audit")
@@ -64,7 +66,7 @@ def test_a_large_line_needs_a_second_person_and_is_flagged(bank):
     assert TASK in people.sees("officer", "/desk")
     assert TASK not in people.sees("district", "/desk")
     page = people.opens("officer", REVIEWS)
-    assert all(words in page.text for words in ("¥18,000.00", "张三", "劳务费", REASON))
+    assert all(phrase in page.text for phrase in ("¥18,000.00", "张三", "劳务费", REASON))
     people.presses("officer", page, "/reviews")
     assert unexplained(bank) == []
     assert TASK not in people.sees("officer", "/desk")
@@ -81,7 +83,7 @@ def test_an_auditor_reads_payee_text_and_reason_on_record(bank):
     page = people.opens("auditor", month.url)
     assert "张三" not in page.text
     details = people.presses("auditor", page, "/details").text
-    assert all(words in details for words in ("张三", "劳务费", REASON, "已复核"))
+    assert all(phrase in details for phrase in ("张三", "劳务费", REASON, "已复核"))
     db.session.rollback()
     entry = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "bank.read_lines")).first()
     (line,) = json.loads(entry.facts)["lines"]
@@ -116,7 +118,7 @@ def test_the_limit_is_a_setting_and_the_flag_covers_what_was_explained_before(ba
     explain(people, 1)
     assert unexplained(bank) == []
     monkeypatch.setitem(bank.app.extensions, "settings", settings)
-    assert [one.unconfirmed for one in find_explained_months([bank.place.path])] == [Money.yuan(18_000)]
+    assert [month.unconfirmed for month in find_explained_months([bank.place.path])] == [Money.yuan(18_000)]
 
 
 def test_a_rejected_line_goes_back_to_finance_and_no_rule_takes_it_again(bank):

@@ -75,22 +75,25 @@ def test_what_finance_found_to_be_something_else_did_not_come_back(bank: Bank) -
     bank.imported(csv_of([out, back, Entry(bank.today(), Money(-500), text="手续费")], OPENING))
     pages = ProjectPages(bank)
     assert "退回了这笔款" in pages.read("", "/payments/1")
-    said = {"what": "other_money", "reason": "是办公室装修的押金"}
-    Visits(bank.app, bank.clock).sends("finance", "/c/FT-LH/bank/statements/1/2", **said)
+    fields = {"what": "other_money", "reason": "是办公室装修的押金"}
+    Visits(bank.app, bank.clock).sends("finance", "/c/FT-LH/bank/statements/1/2", **fields)
     bank.confirm_explanations()
     assert "确认收到¥4,000.00" in pages.read("contractor1", "/payments/1")
 
 
 @pytest.mark.each_database
 def test_a_firm_that_mends_is_known_by_its_name(bank: Bank) -> None:
-    pages, mended = ProjectPages(bank), Money.yuan(100)
+    pages, repair_cost = ProjectPages(bank), Money.yuan(100)
     under_mending(pages)
     what = re.findall(r'value="(mending:[0-9]+)"', pages.opens("contractor2", "/payments/new").html)[0]
     pages.press("contractor2", "/payments/new", what=what, amount="100", issuer=credit(2), number="X2")
     people = Visits(bank.app, bank.clock)
     for who, step in (("worker1", "verify"), ("finance", "release")):
         people.sends(who, f"/projects/{bank.code}/payments/4/{step}")
-    out, back = Entry(bank.today(), -mended, name(2)), Entry(bank.today(), mended, name(2), text="退汇")
+    out, back = (
+        Entry(bank.today(), -repair_cost, name(2)),
+        Entry(bank.today(), repair_cost, name(2), text="退汇"),
+    )
     bank.with_account().imported(csv_of([out, back], OPENING))
     assert "已对上" in people.sees("finance", "/c/FT-LH/bank/statements/1")
     assert "退回了这笔款" in pages.read("", "/payments/4")
@@ -98,17 +101,17 @@ def test_a_firm_that_mends_is_known_by_its_name(bank: Bank) -> None:
 
 def test_a_return_costs_no_second_reading_of_all_that_is_open(bank: Bank) -> None:
     back = Entry(bank.paid_advance().today(), ADVANCE, name(1), NUMBERS[1], "退汇")
-    asked: list[str] = []
+    statements: list[str] = []
 
     def note(_connection: object, _cursor: object, statement: str, *_rest: object) -> None:
-        asked.append(statement)
+        statements.append(statement)
 
     event.listen(db.engine, "before_cursor_execute", note)
     try:
         bank.imported(csv_of([back], OPENING))
     finally:
         event.remove(db.engine, "before_cursor_execute", note)
-    assert len([one for one in asked if "pledge_move" in one and "posting.amount IN" not in one]) == 2
+    assert len([sql for sql in statements if "pledge_move" in sql and "posting.amount IN" not in sql]) == 2
 
 
 def test_the_firm_is_told_the_sum_that_the_bank_sent_back(bank: Bank) -> None:
@@ -120,9 +123,9 @@ def test_the_firm_is_told_the_sum_that_the_bank_sent_back(bank: Bank) -> None:
 def test_nobody_is_asked_to_confirm_what_the_same_statement_shows_coming_back(bank: Bank) -> None:
     out = Entry(bank.paid_advance().today(), -ADVANCE, text=f"{bank.code}-P1")
     bank.imported(csv_of([out, Entry(bank.today(), ADVANCE, text=f"退汇 {bank.code}-P1")], OPENING))
-    letters = ProjectPages(bank).letters("contractor1")
-    assert "已退回付款账户" in letters
-    assert "请确认收款" not in letters
+    notifications = ProjectPages(bank).letters("contractor1")
+    assert "已退回付款账户" in notifications
+    assert "请确认收款" not in notifications
 
 
 def test_nor_what_was_reversed_before_the_statement_came(bank: Bank) -> None:

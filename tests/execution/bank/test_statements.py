@@ -51,8 +51,8 @@ def test_a_line_with_the_payments_code_is_the_payment(bank: Bank) -> None:
     bank.paid_advance()
     bank.imported(csv_of([Entry(bank.today(), ADVANCE, text=f"转账 {bank.code}-P1")], OPENING))
     assert undecided(bank) == []
-    told = db.session.scalars(select(Letter.url).order_by(Letter.id.desc())).first()
-    assert told == f"/projects/{bank.code}/payments/1"
+    notification_url = db.session.scalars(select(Letter.url).order_by(Letter.id.desc())).first()
+    assert notification_url == f"/projects/{bank.code}/payments/1"
 
 
 def test_without_a_code_name_and_sum_decide_when_nothing_else_can_be_meant(bank: Bank) -> None:
@@ -160,14 +160,14 @@ def test_an_order_booked_as_one_sum(bank: Bank) -> None:
 def test_the_same_statement_and_the_same_lines_are_known(bank: Bank) -> None:
     bank.with_account()
     days = [bank.today() - timedelta(days=n) for n in (3, 2, 1)]
-    one, two, three = (Entry(day, Money(-n), "甲", serial=f"S{n}") for n, day in enumerate(days, 1))
-    first = csv_of([one, two], OPENING)
+    entry1, entry2, entry3 = (Entry(day, Money(-n), "甲", serial=f"S{n}") for n, day in enumerate(days, 1))
+    first = csv_of([entry1, entry2], OPENING)
     bank.imported(first)
     with refused("known_statement"):
         bank.imported(first)
     with refused("nothing_new"):
-        bank.imported(csv_of([one, two], OPENING, title="另一次下载"))
-    overlapping = bank.imported(csv_of([two, three], OPENING - Money(1)))
+        bank.imported(csv_of([entry1, entry2], OPENING, title="另一次下载"))
+    overlapping = bank.imported(csv_of([entry2, entry3], OPENING - Money(1)))
     assert overlapping.repeated == Money(-2)
     assert undecided(bank) == [Money(-1), Money(-2), Money(-3)]
 
@@ -228,9 +228,9 @@ def test_money_sent_back_leads_to_its_reversal(bank: Bank) -> None:
 def test_what_the_bank_writes_is_sealed(bank: Bank) -> None:
     bank.with_account()
     bank.imported(csv_of([Entry(bank.today(), Money(-1), "张三丰", "6222000011112222")], OPENING))
-    kept = line(bank)
-    assert "张三丰".encode() not in kept.sealed
-    assert kept.name_index is not None
+    stored_line = line(bank)
+    assert "张三丰".encode() not in stored_line.sealed
+    assert stored_line.name_index is not None
 
 
 @pytest.mark.each_database
@@ -238,20 +238,24 @@ def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
     """The last day stands in it twice, with one more line the second time."""
     bank.with_account()
     days = [Entry(bank.today() - timedelta(days=30 - n), Money.yuan(n + 1), "某公司") for n in range(30)]
-    files = [csv_of([one], OPENING) for one in days]
+    files = [csv_of([entry], OPENING) for entry in days]
     files.append(csv_of([days[-1], Entry(days[-1].on, Money.yuan(77), "某公司")], OPENING))
-    read = [one for data in files for one in statement_file.read(data, bank.today(), None, None).statements]
+    read = [
+        statement
+        for data in files
+        for statement in statement_file.read(data, bank.today(), None, None).statements
+    ]
     ready, by, place, account = (
         statement_file.ready(bank.account, b"", read),
         bank.as_("finance"),
         bank.place,
         bank.account,
     )
-    with counted() as asked, begin_write() as now:
+    with counted() as executed, begin_write() as now:
         last = statement_actions.import_statement(by, place, account, ready, now)
     assert (last.number, last.repeated, last.whole) == (31, Money.yuan(30), True)
     assert sorted(undecided(bank)) == [Money.yuan(n) for n in (*range(1, 31), 77)]
-    assert sum(one.startswith("SELECT") for one in asked) < 20
+    assert sum(sql.startswith("SELECT") for sql in executed) < 20
     with refused("known_statement"), begin_write() as now:
         statement_actions.import_statement(by, place, account, ready, now)
 
@@ -259,20 +263,20 @@ def test_a_file_with_a_statement_for_each_day(bank: Bank) -> None:
 def test_of_a_file_with_a_statement_for_each_day_the_days_that_are_known_are_passed_over(bank: Bank) -> None:
     bank.with_account()
     days = [Entry(bank.today() - timedelta(days=3 - n), Money.yuan(n), "某公司") for n in (1, 2, 3)]
-    files = [csv_of([one], OPENING) for one in days]
+    files = [csv_of([entry], OPENING) for entry in days]
     read = [statement_file.read(data, bank.today(), None, None).statements[0] for data in files]
 
-    def brought(file: bytes, since: int, until: int) -> int:
+    def import_days(file: bytes, since: int, until: int) -> int:
         ready = statement_file.ready(bank.account, file, read[since:until])
         with begin_write() as now:
             given = (bank.as_("finance"), bank.place, bank.account, ready, now)
             return statement_actions.import_statement(*given).number
 
-    assert brought(b"first", 0, 2) == 2
-    assert brought(b"second", 1, 3) == 3
+    assert import_days(b"first", 0, 2) == 2
+    assert import_days(b"second", 1, 3) == 3
     assert undecided(bank) == [Money.yuan(n) for n in (1, 2, 3)]
     with refused("nothing_new"):
-        brought(b"third", 0, 3)
+        import_days(b"third", 0, 3)
 
 
 def test_an_account_entered_again_with_its_number_has_each_line_once(bank: Bank, client: Client) -> None:
@@ -294,27 +298,27 @@ def test_an_account_entered_again_is_whole_with_the_statement_of_the_day_it_was_
 ) -> None:
     people, here = People(client), "/c/FT-LH/bank"
 
-    def entered(number: str) -> None:
+    def enter_account(number: str) -> None:
         bank.clock.forward(timedelta(days=1))
         people.as_("finance").post(f"{here}/account", holder="莲花社区居委会", bank="工商银行", number=number)
 
-    def brought(opening: Money) -> None:
+    def upload_statement(opening: Money) -> None:
         file = csv_of([Entry(bank.today(), Money(-500), text="手续费")], opening)
         people.post(f"{here}/statements/new", file=(io.BytesIO(file), "a.csv"), account=str(again))
 
-    def lacks() -> tuple[bool, bool]:
-        known = difference_queries.coverage(bank.place.path)
-        return known.gap_after is not None, "还要导入到停用那天的对账单" in people.get(here)
+    def read_gap_status() -> tuple[bool, bool]:
+        coverage = difference_queries.coverage(bank.place.path)
+        return coverage.gap_after is not None, "还要导入到停用那天的对账单" in people.get(here)
 
-    entered(OWN)
-    entered(OWN)
+    enter_account(OWN)
+    enter_account(OWN)
     again = bank.account.id
-    brought(OPENING)
-    assert lacks() == (False, False)
-    entered("44000000000000000009")
-    assert lacks() == (True, True)
-    brought(OPENING - Money(500))
-    assert lacks() == (False, False)
+    upload_statement(OPENING)
+    assert read_gap_status() == (False, False)
+    enter_account("44000000000000000009")
+    assert read_gap_status() == (True, True)
+    upload_statement(OPENING - Money(500))
+    assert read_gap_status() == (False, False)
 
 
 @pytest.mark.each_database
@@ -327,12 +331,12 @@ def test_a_line_that_came_in_without_its_other_side_is_not_doubled(
 ) -> None:
     bank.paid_advance()
     day = bank.today()
-    one = f"{first},交易日,借方金额,贷方金额,余额,收(付)方名称,收(付)方账号\n{OWN},{day},25,,975,供电局,75590001\n"
-    read = statement_file.read(one.encode(), day, None, None, {"收(付)方账号": "", **told})
-    ready = statement_file.ready(bank.account, one.encode(), read.statements)
+    first_csv = f"{first},交易日,借方金额,贷方金额,余额,收(付)方名称,收(付)方账号\n{OWN},{day},25,,975,供电局,75590001\n"
+    read = statement_file.read(first_csv.encode(), day, None, None, {"收(付)方账号": "", **told})
+    ready = statement_file.ready(bank.account, first_csv.encode(), read.statements)
     with begin_write() as now:
         statement_actions.import_statement(bank.as_("finance"), bank.place, bank.account, ready, now)
-    both = f"{one}{OWN},{day},25,,950,供电局,75590001\n".encode()
+    both = f"{first_csv}{OWN},{day},25,,950,供电局,75590001\n".encode()
     assert statement_file.known(bank.account, statement_file.read(both, day, None, None).statements) == 1
     assert bank.imported(both).repeated == Money.yuan(-25)
     assert undecided(bank) == [Money.yuan(-25)] * 2

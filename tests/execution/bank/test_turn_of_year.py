@@ -45,18 +45,20 @@ def test_what_the_bank_booked_in_january_it_had_not_paid_by_the_end_of_december(
     paid(bank, NEW_YEAR - timedelta(hours=8), date(2027, 1, 2))
     december, january = comparison(bank.cycle, NEW_YEAR), comparison(bank.cycle, FEBRUARY)
     assert (december.ledger.paid, december.bank.paid) == (ADVANCE, ZERO)
-    assert [one.amount for one in december.not_in_bank if one.payment_id] == [-ADVANCE]
+    assert [movement.amount for movement in december.not_in_bank if movement.payment_id] == [-ADVANCE]
     assert (january.ledger.paid, january.bank.paid) == (ADVANCE, ADVANCE)
     assert january.count == december.count - 1
     bank.pass_days(7)
     query = select(LogEntry.sentence_facts).where(LogEntry.kind == "bank.reconciled")
-    [told] = map(json.loads, db.session.scalars(query))
-    assert (told["year"], told["month"], told["count"]) == (2026, 12, december.count)
+    [facts] = map(json.loads, db.session.scalars(query))
+    assert (facts["year"], facts["month"], facts["count"]) == (2026, 12, december.count)
 
 
 def test_what_the_bank_booked_in_december_it_had_paid_before_the_ledger_had_it(bank: Bank) -> None:
     paid(bank, NEW_YEAR + timedelta(hours=1), date(2026, 12, 31))
     december = comparison(bank.cycle, NEW_YEAR)
     assert (december.ledger.paid, december.bank.paid) == (ZERO, ADVANCE)
-    assert [(one.on, one.amount) for one in december.not_in_ledger] == [(date(2026, 12, 31), -ADVANCE)]
+    assert [(difference.on, difference.amount) for difference in december.not_in_ledger] == [
+        (date(2026, 12, 31), -ADVANCE)
+    ]
     assert comparison(bank.cycle, FEBRUARY).not_in_ledger == []

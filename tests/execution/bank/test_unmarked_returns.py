@@ -35,11 +35,11 @@ from support.terms import takes_office
 pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integration]
 
 
-def called_back(bank: Bank, words: str) -> str:
+def called_back(bank: Bank, line_text: str) -> str:
     """The bank paid the advance, and finance says that it came back with a receipt of these words."""
     code = f"{bank.code}-P1"
     ordered(bank, [code])
-    bring(bank, (-4_000, code), (4_000, words))
+    bring(bank, (-4_000, code), (4_000, line_text))
     says(bank, "1/1/undo")
     not_paid(bank, 1, code)
     says(bank, "1/1", what=key(bank, code))
@@ -50,7 +50,7 @@ def called_back(bank: Bank, words: str) -> str:
 
 def flagged(bank: Bank) -> list[str]:
     db.session.rollback()
-    return [one.line for one in money_queries.money([bank.place.path], bank.now).lines]
+    return [flag.line for flag in money_queries.money([bank.place.path], bank.now).lines]
 
 
 @pytest.mark.parametrize(("words", "lines"), [("某租户", ["FT-LH 2-1"]), ("退汇 FT-LH-F1", [])])
@@ -149,15 +149,15 @@ def test_an_order_that_was_not_paid_comes_back_as_one_sum(bank: Bank, words: str
     ordered(bank, codes)
     bring(bank, (-3_000, "FT-LH-F1"), (3_000, words), (3_000, "FT-LH-F7"))
     visits, at = Visits(bank.app, bank.clock), "/c/FT-LH/bank/statements"
-    said = {"what": f"{match_actions.RETURN_OF}FT-LH-F1", "reason": "见回单"}
-    visits.sends("finance", f"{at}/2/1", 422, **said)
+    fields = {"what": f"{match_actions.RETURN_OF}FT-LH-F1", "reason": "见回单"}
+    visits.sends("finance", f"{at}/2/1", 422, **fields)
     says(bank, "1/1/undo")
     not_paid(bank, 1, *codes)
     says(bank, "1/1", what="FT-LH-F1")
-    visits.sends("finance", f"{at}/3/1", 422, **said)
+    visits.sends("finance", f"{at}/3/1", 422, **fields)
     says(bank, "3/1", what="bank_error")
-    visits.sends("worker2", f"{at}/2/1", 403, **said)
-    says(bank, "2/1", what=said["what"])
+    visits.sends("worker2", f"{at}/2/1", 403, **fields)
+    says(bank, "2/1", what=fields["what"])
     assert (seen(bank), "FT-LH 2-1" in flagged(bank)) == ((0, 3_000, 0), words == "某人")
     ordered(bank, codes)
     bring(bank, (-3_000, "FT-LH-F2"))
@@ -190,8 +190,8 @@ def test_an_order_of_refunds_comes_back_as_one_sum_too(bank: Bank) -> None:
     bring(bank, (-680, "FT-LH-F1"), (680, "退汇"))
     says(bank, "1/1", what="FT-LH-F1")
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
-    told = ProjectPages(bank).letters("worker1")
-    assert [f"出资¥{yuan}.00又回到付款账户" in told for yuan in (400, 280)] == [True, True]
+    notifications = ProjectPages(bank).letters("worker1")
+    assert [f"出资¥{yuan}.00又回到付款账户" in notifications for yuan in (400, 280)] == [True, True]
     ordered(bank, codes)
     bring(bank, (-680, "FT-LH-F2"))
     assert seen(bank) == (680, 680, 0)
@@ -205,8 +205,8 @@ def test_nobody_is_asked_to_check_the_account_of_a_refund_that_was_ordered_anew(
     bring(bank, (-680, "FT-LH-F1"), (680, "退汇"))
     says(bank, "1/1", what="FT-LH-F1")
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}FT-LH-F1")
-    told = ProjectPages(bank).letters("worker1")
-    assert [f"出资¥{yuan}.00又回到付款账户" in told for yuan in (400, 280)] == [False, True]
+    notifications = ProjectPages(bank).letters("worker1")
+    assert [f"出资¥{yuan}.00又回到付款账户" in notifications for yuan in (400, 280)] == [False, True]
     assert refunds_to_order(bank) == codes[1:]
 
 
@@ -338,9 +338,9 @@ def confirmed_and_back(bank: Bank) -> str:
 
 def test_what_was_confirmed_and_came_back_is_paid_anew_by_a_reversal_alone(bank: Bank) -> None:
     code = confirmed_and_back(bank)
-    with refused("ordered_anew") as said:
+    with refused("ordered_anew") as error:
         bank.taken_back()
-    assert "认定为这笔款已退回" in str(said.value.refusal)
+    assert "认定为这笔款已退回" in str(error.value.refusal)
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}")
     assert "确认过收款" in ProjectPages(bank).read("officer", "/payments/1")
     not_paid(bank, 2, code)
@@ -359,7 +359,9 @@ def test_a_receipt_stays_a_red_flag_when_it_is_matched_to_the_reversal_that_it_a
     says(bank, "2/1", what=f"{match_actions.RETURN_OF}{code}" if is_named else "bank_error")
     bank.taken_back()
     says(bank, "2/1/undo")
-    (reversal,) = (one for one in match_actions.open_movements(bank.account) if one.act == "reverse")
+    (reversal,) = (
+        movement for movement in match_actions.open_movements(bank.account) if movement.act == "reverse"
+    )
     says(bank, "2/1", what=reversal.key)
     if is_named:
         says(bank, "1/1", what=key(bank, code))

@@ -37,9 +37,9 @@ def balances(lines: list[dict[str, Any]]) -> dict[str, tuple[Decimal, Decimal]]:
     """Debit and credit of each book."""
     sums: dict[str, list[Decimal]] = {}
     for line in lines:
-        of = sums.setdefault(line["账套"], [Decimal(0), Decimal(0)])
-        of[0] += Decimal(line["借方金额"] or 0)
-        of[1] += Decimal(line["贷方金额"] or 0)
+        book_sums = sums.setdefault(line["账套"], [Decimal(0), Decimal(0)])
+        book_sums[0] += Decimal(line["借方金额"] or 0)
+        book_sums[1] += Decimal(line["贷方金额"] or 0)
     return {book: (debit, credit) for book, (debit, credit) in sums.items()}
 
 
@@ -54,22 +54,22 @@ def test_payments_leave_as_a_voucher_once_the_grant_has_codes(bank: Bank, client
     people.post(GRANT, **CODES)
     assert "2120399" in people.get(PAGE)
     lines = rows(people)
-    kept = Decimal("90.00")  # 3 % of ¥3,000
+    retention = Decimal("90.00")  # 3 % of ¥3,000
     assert [
-        (one["科目名称"], one["借方金额"], one["贷方金额"]) for one in lines if one["凭证序号"] == "2"
+        (row["科目名称"], row["借方金额"], row["贷方金额"]) for row in lines if row["凭证序号"] == "2"
     ] == [
         ("业务活动费用", "3000.00", ""),
-        ("银行存款", "", str(3000 - kept)),
-        ("其他应付款", "", str(kept)),
-        ("行政支出", str(3000 - kept), ""),
-        ("资金结存", "", str(3000 - kept)),
+        ("银行存款", "", str(3000 - retention)),
+        ("其他应付款", "", str(retention)),
+        ("行政支出", str(3000 - retention), ""),
+        ("资金结存", "", str(3000 - retention)),
     ]
     assert balances(lines) == {
         "财务会计": (Decimal(7000), Decimal(7000)),
-        "预算会计": (7000 - kept, 7000 - kept),
+        "预算会计": (7000 - retention, 7000 - retention),
     }
     assert lines[-1]["发票号码"] == "\t24442000000012345678"
-    assert {one["支出功能分类"] for one in lines} == {"2120399", ""}
+    assert {row["支出功能分类"] for row in lines} == {"2120399", ""}
 
     book = openpyxl.load_workbook(io.BytesIO(client.get(f"{PAGE}.xlsx").get_data())).active
     first = dict(zip((c.value for c in book[1]), book[2], strict=True))
@@ -95,7 +95,7 @@ def test_a_payments_own_codes_stay_and_serve_the_next_of_its_kind(bank: Bank, cl
     people.as_("worker1").post(f"/projects/{bank.code}/payments/2/verify")
     people.as_("finance").post(f"/projects/{bank.code}/payments/2/release")
     people.post(f"{first}/codes", **CODES | {"economic": "50502"})
-    assert [one["政府经济分类"] for one in rows(people) if one["科目名称"] == "行政支出"] == [
+    assert [row["政府经济分类"] for row in rows(people) if row["科目名称"] == "行政支出"] == [
         "50502",
         "50306",
     ]
@@ -106,7 +106,7 @@ def test_a_reversal_is_the_same_voucher_with_a_minus(bank: Bank, client: Client)
     people = People(client).as_("finance")
     people.post(GRANT, **CODES)
     lines = rows(people)
-    assert [one["借方金额"] for one in lines if one["科目名称"] == "行政支出"] == ["4000.00", "-4000.00"]
+    assert [row["借方金额"] for row in lines if row["科目名称"] == "行政支出"] == ["4000.00", "-4000.00"]
     assert lines[-1]["摘要"].startswith(f"冲回{name(1)}")
     assert set(balances(lines).values()) == {(Decimal(0), Decimal(0))}
 
@@ -140,8 +140,8 @@ def test_an_advance_that_was_paid_back_lowers_what_was_spent(bank: Bank, client:
     people.post(GRANT, **CODES)
     assert "2笔付款，共¥6,910.00" in people.get(PAGE)
     pages.press("finance", "/reclaim")
-    spent = [one for one in rows(people) if one["科目名称"] == "行政支出"]
-    assert [one["借方金额"] for one in spent] == ["4000.00", "2910.00", "-2800.00"]
+    spent = [row for row in rows(people) if row["科目名称"] == "行政支出"]
+    assert [row["借方金额"] for row in spent] == ["4000.00", "2910.00", "-2800.00"]
     assert (spent[2]["业务编号"], spent[2]["摘要"][:2]) == (f"{bank.code}-P1", "收回")
 
 
@@ -158,9 +158,9 @@ def test_an_invoices_day_and_tax_are_corrected_after_it_was_paid(bank: Bank) -> 
     page = pages.press(
         "finance", correct, issued_on=bank.today().isoformat(), tax="233", reason="多打了一个零"
     )
-    assert [words for words in ("¥233.00", "多打了一个零", "税额¥2,330.00") if words not in page] == []
-    (one,) = invoices.register(bank.place.path, bank.now - timedelta(days=9), bank.now)
-    cells = registered(one, "")
+    assert [phrase for phrase in ("¥233.00", "多打了一个零", "税额¥2,330.00") if phrase not in page] == []
+    (invoice,) = invoices.register(bank.place.path, bank.now - timedelta(days=9), bank.now)
+    cells = registered(invoice, "")
     assert (cells[1], cells[5]) == (bank.today().isoformat(), Money.yuan(233))
     columns = "payment_id, issued_on, reason, by_id, at"
     again = (

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 @pytest.fixture
 def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """The community, its cycle open, a supervisor drawn for every project."""
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder

@@ -62,9 +62,9 @@ def facts(kind: str) -> dict[str, Any]:
     )
     body = db.session.scalars(query).first()
     assert body is not None
-    said = canonical.load(body)
-    assert isinstance(said, dict)
-    return said
+    parsed = canonical.load(body)
+    assert isinstance(parsed, dict)
+    return parsed
 
 
 class TestCarryOver:
@@ -140,22 +140,22 @@ class TestClosing:
         return works
 
     def test_the_years_statement_is_the_sum_by_hand(self, year: Works, client: Client) -> None:
-        said = facts("money.year")
-        paid, kept = 10_000_00 - 300_00, 300_00
-        assert said["balances"] == {
+        year_facts = facts("money.year")
+        paid, retention = 10_000_00 - 300_00, 300_00
+        assert year_facts["balances"] == {
             "grant": -2_000_000_00,
             "paid": paid,
-            "retention": kept,
+            "retention": retention,
             "returned": 2_000_000_00 - 10_000_00,
         }
-        project = {"back": 8_000_00, "others": 0, "paid": paid, "public": 18_000_00, "retention": kept}
-        assert said["by_project"] == [{**project, "project": year.code}]
-        acts = {(one["act"], one["from"], one["to"]): one["fen"] for one in said["by_act"]}
+        project = {"back": 8_000_00, "others": 0, "paid": paid, "public": 18_000_00, "retention": retention}
+        assert year_facts["by_project"] == [{**project, "project": year.code}]
+        acts = {(row["act"], row["from"], row["to"]): row["fen"] for row in year_facts["by_act"]}
         assert acts["open", "grant", "pool"] == 2_000_000_00
         assert acts["settle", "contracted", "pool"] == 6_000_00
-        assert acts["pay", "contracted", "retention"] == kept
+        assert acts["pay", "contracted", "retention"] == retention
         page = client.get("/c/FT-LH/2026/money/statement").get_data(as_text=True)
-        for fen in (paid, kept, 8_000_00, 1_990_000_00):
+        for fen in (paid, retention, 8_000_00, 1_990_000_00):
             assert str(Money(fen)) in page
         assert "已经结账" in page
         assert client.get("/c/FT-LH/2026/money/statement.pdf").data.startswith(b"%PDF")
@@ -195,7 +195,7 @@ class TestClosing:
         refused("closing_no_update", "UPDATE closing SET ends_at = starts_at")
         refused("closing_no_delete", "DELETE FROM closing")
         closed = closing_queries.closings(works.cycle_id)
-        assert [one.closing.kind for one in closed] == ["month"]
+        assert [row.closing.kind for row in closed] == ["month"]
 
 
 def test_doctor_finds_money_that_the_ledger_does_not_know(

@@ -64,24 +64,24 @@ def refusal(work: object) -> str:
 
 def test_a_projects_money_stays_until_two_offices_let_it_go(works: Works) -> None:
     works.to_execution()
-    which = works.requested("advance", 1_000)
+    payment_number = works.requested("advance", 1_000)
 
-    def stopped() -> list[str]:
-        request = projects.payment(works.project.id, which)
+    def list_unmet_conditions() -> list[str]:
+        request = projects.payment(works.project.id, payment_number)
         conditions = payment_conditions.to_release(works.project, request, None, works.now)
-        return [payment_conditions.shown(one) for one in conditions if not one.met]
+        return [payment_conditions.shown(condition) for condition in conditions if not condition.met]
 
     number = asked(works, works.project.subject)
-    assert not any(ORDER in words for words in stopped())
+    assert not any(ORDER in message for message in list_unmet_conditions())
     step(works, "confirm", number)
-    assert any(ORDER in words for words in stopped())
+    assert any(ORDER in message for message in list_unmet_conditions())
     with begin_write() as now:
         payment_actions.verify_payment(
-            works.as_("worker1"), works.project, projects.payment(works.project.id, which), now
+            works.as_("worker1"), works.project, projects.payment(works.project.id, payment_number), now
         )
-    assert refusal(lambda: release(works, which)) == "payment_blocked"
+    assert refusal(lambda: release(works, payment_number)) == "payment_blocked"
     thawed(works, number)
-    release(works, which)
+    release(works, payment_number)
     assert queries.balance(works.project.id, "paid") == Money.yuan(1_000)
 
 
@@ -167,7 +167,7 @@ def test_the_database_keeps_it(works: Works) -> None:
     refused("thawed_by_two", "UPDATE money_freeze SET state = 'thawed', thawed_by = thaw_asked_by")
     refused("posting_frozen", out)
     answers_ = at_once(works.app, [lambda: step(works, "thaw", number), lambda: step(works, "keep", number)])
-    assert sum(isinstance(one, Refused) for one in answers_) == 1
+    assert sum(isinstance(result, Refused) for result in answers_) == 1
 
 
 @pytest.mark.each_database

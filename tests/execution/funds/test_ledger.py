@@ -146,13 +146,13 @@ def test_every_posting_is_disclosed(works: Works) -> None:
     ).all()
     from micro_projects.kernel import canonical
 
-    told: set[int] = set()
+    disclosed_numbers: set[int] = set()
     for body in facts:
         assert body is not None
         value = canonical.load(body)
         assert isinstance(value, dict)
-        told |= {p["number"] for p in value["postings"]}  # type: ignore[union-attr,index,call-overload]
-    assert told == {line.number for line in queries.postings(works.cycle_id, limit=1000)}
+        disclosed_numbers |= {p["number"] for p in value["postings"]}  # type: ignore[union-attr,index,call-overload]
+    assert disclosed_numbers == {line.number for line in queries.postings(works.cycle_id, limit=1000)}
 
 
 def test_each_month_is_disclosed_once(works: Works) -> None:

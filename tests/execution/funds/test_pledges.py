@@ -39,14 +39,14 @@ class TestSplit:
     def test_it_is_exact_and_nobody_gets_more_than_they_have(
         self, held: list[Money], data: st.DataObject
     ) -> None:
-        whole = Money.sum(held)
-        amount = Money(data.draw(st.integers(0, whole.fen)))
+        total = Money.sum(held)
+        amount = Money(data.draw(st.integers(0, total.fen)))
         parts = rules.split(amount, held)
         assert Money.sum(parts) == amount
-        for part, has in zip(parts, held, strict=True):
-            assert ZERO <= part <= has
-            if whole:  # within a fen of its exact share
-                assert abs(part.fen * whole.fen - amount.fen * has.fen) < whole.fen
+        for part, balance in zip(parts, held, strict=True):
+            assert ZERO <= part <= balance
+            if total:  # within a fen of its exact share
+                assert abs(part.fen * total.fen - amount.fen * balance.fen) < total.fen
 
     def test_the_odd_fen_goes_to_the_largest_remainder_the_earlier_first(self) -> None:
         assert rules.split(Money(10), [Money(100), Money(100), Money(100)]) == [Money(4), Money(3), Money(3)]
@@ -233,5 +233,5 @@ class TestTheDatabase:
         works.born()
         number = agreed(works, 500)
         answers = at_once(works.app, [lambda: arrived(works, number, 300)] * 2)
-        assert [type(one) for one in answers if one is not None] == [Refused]
+        assert [type(result) for result in answers if result is not None] == [Refused]
         assert queries.balance(works.project.id, "contributed") == Money(-30_000)

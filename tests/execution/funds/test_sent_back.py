@@ -35,9 +35,13 @@ def test_whoever_recorded_it_sees_it_wait_and_hears_that_it_was_sent_back(
     page = people.send(people.as_("finance").follow("/desk", "执保58号之一"), "/keep")
     assert "这些钱被冻结" in page.text
     assert "核对并确认" not in people.get("/desk")
-    letters = people.as_("district").open("/letters").text
-    for told in ("（青财1号）被退回", "（执保57号）被退回，钱没有冻结", "（执保58号之一）被退回，钱仍然冻结"):
-        assert told in letters
+    notifications = people.as_("district").open("/letters").text
+    for phrase in (
+        "（青财1号）被退回",
+        "（执保57号）被退回，钱没有冻结",
+        "（执保58号之一）被退回，钱仍然冻结",
+    ):
+        assert phrase in notifications
     assert queries.balance(works.cycle_id, "pool") == pool
     assert [len(published(f"money.{kind}")) for kind in ("top_up", "frozen", "thawed")] == [0, 1, 0]
 

@@ -88,12 +88,14 @@ def test_batches_race_for_the_last_of_the_budget(first):
             proposal_hooks.proposal_approved.emit(proposals.by_id(proposal_id), officer, now)
 
     db.session.rollback()
-    results = at_once(first.app, [partial(fund, one) for one in reversed(ids)])
+    results = at_once(first.app, [partial(fund, draft_id) for draft_id in reversed(ids)])
     assert results.count(None) == 1
-    assert [one.refusal.code for one in results if isinstance(one, Refused)] == ["not_enough_money"] * 2
+    assert [result.refusal.code for result in results if isinstance(result, Refused)] == [
+        "not_enough_money"
+    ] * 2
     totals = load_year_totals(first.cycle.place_id, 2026)
     assert (totals.total, totals.committed) == (Money.yuan(100_000), Money.yuan(80_000))
-    assert [one for one in findings() if one.startswith("cycle")] == []
+    assert [finding for finding in findings() if finding.startswith("cycle")] == []
 
 
 @pytest.mark.each_database
@@ -101,7 +103,7 @@ def test_database_refuses_money_that_no_batch_gave_up(first):
     second, third = open_batch(first).cycle_id, open_batch(first).cycle_id
     next_year = cycles.opened(first.founded, first.now, year=2027).id
     sent = post(first.cycle_id, "transfer_out", "pool", "batch_out", 10, other_batch="FT-LH-2026B2").id
-    assert any("not matched by one transfer" in one for one in findings())
+    assert any("not matched by one transfer" in finding for finding in findings())
     with pytest.raises(DBAPIError, match="posting_one_grant"):
         post(second, "open", "grant", "pool", 10)
     for cycle_id, *wrong in (
@@ -216,7 +218,7 @@ def test_second_ballot_waits_for_the_first_and_is_deferred_when_the_money_is_gon
 
 def test_two_batches_spend_the_whole_budget_and_every_record_agrees(first, tmp_path):
     both = bring_to_ballot(first, 60_000, 30_000)
-    assert [one.state for one in both] == ["on_ballot"] * 2
+    assert [proposal.state for proposal in both] == ["on_ballot"] * 2
     approve(first, *both)
     assert load_year_totals(first.cycle.place_id, 2026).committed == Money.yuan(90_000)
     (year,) = indicators.of_year(2026)

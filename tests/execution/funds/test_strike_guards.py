@@ -49,13 +49,13 @@ def test_the_database_takes_only_a_whole_counter_entry_of_two_people(bank: Bank)
 
 def by_plain_sql(bank: Bank, first: int, last: int) -> None:
     """A confirmed counter-entry of these postings that no act wrote."""
-    two = {"one": bank.as_("finance").id, "other": bank.as_("officer").id}
-    made = (
+    person_ids = {"one": bank.as_("finance").id, "other": bank.as_("officer").id}
+    insert_sql = (
         "INSERT INTO strike (cycle_id, number, last_number, amount, reason, proposed_by, proposed_at) "
         "SELECT cycle_id, number, :last, amount, 'x', :one, at FROM posting WHERE number = :first"
     )
-    sql(made, **two, first=first, last=last)
-    sql("UPDATE strike SET confirmed = TRUE, decided_by = :other, decided_at = proposed_at", **two)
+    sql(insert_sql, **person_ids, first=first, last=last)
+    sql("UPDATE strike SET confirmed = TRUE, decided_by = :other, decided_at = proposed_at", **person_ids)
 
 
 BACK = (
@@ -120,7 +120,7 @@ def paid_back(bank: Bank) -> int:
 def order(bank: Bank, which: int) -> None:
     """One of the refunds: the first is of the signing, the last of the repayment."""
     with begin_write() as now:
-        refunds = [one.code for one in bank_queries.to_order(bank.place.path) if "-R" in one.code]
+        refunds = [line.code for line in bank_queries.to_order(bank.place.path) if "-R" in line.code]
         order_actions.make_order(bank.as_("finance"), bank.place, [refunds[which]], now)
 
 
@@ -131,8 +131,8 @@ def test_the_database_strikes_no_share_while_it_is_ordered(bank: Bank) -> None:
     by_plain_sql(bank, first, first + 1)
     refused("posting_struck", BACK, number=first + 1)
     with begin_write() as now:
-        made = db.session.query(PaymentOrder).one()
-        order_actions.call_off(bank.as_("finance"), bank.place, made, "列错了", now)
+        payment_order = db.session.query(PaymentOrder).one()
+        order_actions.call_off(bank.as_("finance"), bank.place, payment_order, "列错了", now)
     sql(BACK, number=first + 1)
 
 

@@ -51,10 +51,10 @@ MONEY, WHY = "/c/FT-LH/2026/money", "多打了一个零"
 
 @pytest.fixture
 def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
-    made = Bank(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made
+    builder = Bank(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder
 
 
 def newest(bank: Bank) -> int:
@@ -87,7 +87,7 @@ def statement(bank: Bank) -> Statement:
 
 
 def unshown(bank: Bank) -> list[tuple[str, Money]]:
-    return [(one.act, one.amount) for one in comparison(bank.cycle).not_in_bank]
+    return [(movement.act, movement.amount) for movement in comparison(bank.cycle).not_in_bank]
 
 
 def open_data(bank: Bank) -> dict[str, Any]:
@@ -113,13 +113,16 @@ def test_a_contribution_with_a_zero_too_many_is_struck_and_recorded_anew(bank: B
 
     arrived(bank, 1, 2_000)
     bank.awarded().contracted()
-    assert [one.amount for one in bank_queries.to_order(bank.place.path)] == [Money.yuan(400)]
-    made = statement(bank)
-    assert (made.came_in()[1:], made.given_back()) == ([("contribute", "contributed", 200_000)], 40_000)
-    assert [(one.others, one.back) for one in made.projects] == [(200_000, 400_000)]
+    assert [refund.amount for refund in bank_queries.to_order(bank.place.path)] == [Money.yuan(400)]
+    totals = statement(bank)
+    assert (totals.came_in()[1:], totals.given_back()) == ([("contribute", "contributed", 200_000)], 40_000)
+    assert [(project.others, project.back) for project in totals.projects] == [(200_000, 400_000)]
     assert "¥20,000.00" not in read(bank, "", f"/projects/{bank.code}/account")
-    told = open_data(bank)
-    assert (told["contributed_cny"], told["planning"]["budget"]["amount"]["amount"]) == ("2000.00", 20_000)
+    exported = open_data(bank)
+    assert (exported["contributed_cny"], exported["planning"]["budget"]["amount"]["amount"]) == (
+        "2000.00",
+        20_000,
+    )
     assert findings() == []
     verifies(bank, tmp_path)
 
@@ -212,23 +215,34 @@ def test_an_advance_that_did_not_come_back_is_owed_again(bank: Bank, how: str, t
         bank.terminating()
         pages.press("officer", "/terminate")
 
-    def books() -> list[Any]:
+    def snapshot_books() -> list[Any]:
         db.session.rollback()
-        made, waits = statement(bank), [(one.what, one.due_at) for one in projects.waits(bank.project.id)]
-        ordered = [one.amount for one in bank_queries.to_order(bank.place.path)]
-        sums = [made.balances, made.projects, made.came_in(), made.given_back(), open_data(bank)["paid_cny"]]
+        totals, waits = (
+            statement(bank),
+            [(wait.what, wait.due_at) for wait in projects.waits(bank.project.id)],
+        )
+        ordered = [line.amount for line in bank_queries.to_order(bank.place.path)]
+        sums = [
+            totals.balances,
+            totals.projects,
+            totals.came_in(),
+            totals.given_back(),
+            open_data(bank)["paid_cny"],
+        ]
         return [*sums, waits, ordered, unshown(bank)]
 
-    before, since = books(), bank.now
+    before, since = snapshot_books(), bank.now
     pages.press("finance", "/reclaim")
     bank.clock.forward(timedelta(hours=1))
     struck(bank)
-    assert books() == before
+    assert snapshot_books() == before
     assert "仍要退回" in pages.letters("contractor1")
     bank.pass_days(1)
     pages.press("finance", "/reclaim")
     bank.pass_days(1)
-    booked = [one.paid for one in vouchers.paid(bank.place.path, since, bank.now) if "收回" in one.text]
+    booked = [
+        voucher.paid for voucher in vouchers.paid(bank.place.path, since, bank.now) if "收回" in voucher.text
+    ]
     assert booked == [Money.yuan(yuan) for yuan in (-2_800, 2_800, -2_800)]
     assert open_data(bank)["paid_cny"] == "4110.00"
     assert findings() == []
@@ -307,7 +321,7 @@ def test_a_further_grant_is_struck_by_both_offices(bank: Bank, tmp_path: Path) -
     press(bank, "finance", "new")
     assert "区专员确认" in press(bank, "officer", "confirm", 409)
     press(bank, "district", "confirm")
-    assert (pool(bank), [one[0] for one in statement(bank).came_in()]) == (before, ["open"])
+    assert (pool(bank), [income[0] for income in statement(bank).came_in()]) == (before, ["open"])
     assert DOCUMENT not in read(bank, "", MONEY)
     assert "已经冲销" in read(bank, "", f"{MONEY}/top-ups/1")
     confirm(bank, recorded(bank, document=f"{DOCUMENT}（更正）"))
@@ -322,9 +336,9 @@ def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(b
     struck(bank)
     lines = [Entry(bank.today(), Money.yuan(yuan), "某人") for yuan in (500, 70)]
     bank.imported(csv_of(lines, Money.yuan(9_000)))
-    assert [one.line.amount for one in explain_queries.foreign(bank.place)] == [Money.yuan(70)]
+    assert [row.line.amount for row in explain_queries.foreign(bank.place)] == [Money.yuan(70)]
 
-    def said(choice: str) -> list[bool]:
+    def read_warnings_after(choice: str) -> list[bool]:
         with begin_write() as now:
             rows = statement_queries.undecided_of([bank.account.id])
             (line,) = (row.line for row in rows if row.line.amount == Money.yuan(500))
@@ -336,9 +350,9 @@ def test_money_that_was_struck_before_the_bank_showed_it_is_not_explained_away(b
         return found
 
     number = newest(bank)
-    assert said("other_money") == [True, True]
+    assert read_warnings_after("other_money") == [True, True]
     arrived(bank, 1, 500)
-    assert said(f"{bank.cycle.code}:{newest(bank)}") == [False, False]
+    assert read_warnings_after(f"{bank.cycle.code}:{newest(bank)}") == [False, False]
 
 
 @pytest.mark.each_database
@@ -357,10 +371,10 @@ def test_it_stays_a_difference_of_the_month_and_a_red_flag(bank: Bank) -> None:
             match_actions.settle(by, bank.place, bank.account, row.line, "other_money", "别的事", now)
     bank.confirm_explanations()
     compared = comparison(bank.cycle, bank.now)
-    assert [one.on for one in compared.explained] == [days[1]]
-    assert [one.on for one in compared.not_in_ledger] == [days[0]]
+    assert [line.on for line in compared.explained] == [days[1]]
+    assert [line.on for line in compared.not_in_ledger] == [days[0]]
     assert "与冲销的登记同额" in read(bank, "", "/c/FT-LH/2026/bank")
-    assert [one.booked_on for one in money_queries.money([bank.place.path], bank.now).lines] == [days[0]]
+    assert [line.booked_on for line in money_queries.money([bank.place.path], bank.now).lines] == [days[0]]
 
 
 @pytest.mark.each_database

@@ -60,8 +60,8 @@ def test_it_is_in_the_pool_once_the_other_office_confirmed(works: Works) -> None
     confirm(works, number)
     assert pool(works) == before + AMOUNT
     assert desk(works.as_("finance"), works.now) == []
-    told = db.session.scalars(sa.select(LogEntry.kind).where(LogEntry.kind == "money.top_up")).all()
-    assert len(told) == 1
+    log_kinds = db.session.scalars(sa.select(LogEntry.kind).where(LogEntry.kind == "money.top_up")).all()
+    assert len(log_kinds) == 1
     assert queries.reconcile() == []
 
 
@@ -108,9 +108,9 @@ def test_over_the_pages(works: Works, client: Client) -> None:
     as_("district")
     assert "登记追加拨款" in client.get(base).get_data(as_text=True)
     typed = {"amount": "三万", "document": DOCUMENT, "reason": "汛期抢修"}
-    kept = client.post(f"{base}/top-ups/new", data=typed)
-    assert kept.status_code == 422
-    assert DOCUMENT in kept.get_data(as_text=True)
+    response = client.post(f"{base}/top-ups/new", data=typed)
+    assert response.status_code == 422
+    assert DOCUMENT in response.get_data(as_text=True)
     assert client.post(f"{base}/top-ups/new", data=typed | {"amount": "30000"}).status_code == 303
     assert "与文件一致" not in client.get(f"{base}/top-ups/1").get_data(as_text=True)
     client.post("/sign-out")
@@ -127,9 +127,9 @@ def test_over_the_pages(works: Works, client: Client) -> None:
 @pytest.mark.database_specific
 def test_two_confirm_at_once_and_it_comes_in_once(works: Works) -> None:
     before, number = pool(works), recorded(works)
-    works_ = [lambda: confirm(works, number)] * 2
-    answers = at_once(works.app, works_)
-    assert sum(isinstance(one, Refused) for one in answers) == 1
+    calls = [lambda: confirm(works, number)] * 2
+    answers = at_once(works.app, calls)
+    assert sum(isinstance(result, Refused) for result in answers) == 1
     assert pool(works) == before + AMOUNT
 
 

@@ -96,16 +96,16 @@ def test_it_is_committed_or_goes_back_whenever_the_district_decides(
 
 def test_the_log_says_what_stays(year: Story) -> None:
     voided(year)
-    said = "预算中的¥20,000.00退回年度资金；¥40,000.00留给还可能经复议立项的提案"
-    assert said in Visits(year.app, year.clock).sees("", "/log/QH/entries")
+    expected = "预算中的¥20,000.00退回年度资金；¥40,000.00留给还可能经复议立项的提案"
+    assert expected in Visits(year.app, year.clock).sees("", "/log/QH/entries")
 
 
 def test_the_urgent_reserve_is_free_where_an_earlier_release_gave_the_whole_budget_back(year: Story) -> None:
     voided(year)
     with begin_write() as now:
         rest = [("reserved", "pool", Money.yuan(40_000))]
-        words = build_message(actions.VOIDED, amount=Money.yuan(40_000))
-        actions.post(year.actor("officer"), "release", year.round.subject, rest, words, now)
+        message = build_message(actions.VOIDED, amount=Money.yuan(40_000))
+        actions.post(year.actor("officer"), "release", year.round.subject, rest, message, now)
     assert hooks.urgent_available(year.cycle.id) == Money.yuan(5_000)
 
 
@@ -140,9 +140,12 @@ def test_and_when_a_second_round_is_voided_before_its_notice_let_anything_go(yea
     voids.uphold(year, objection)
     year.pass_days(1)
     notice = voids.adopted(year, [[b]] * 17)
-    own, whole = voids.object_to(year, notice, b), voids.object_to(year, notice, who="resident03")
-    voids.uphold(year, own, "substance")
-    voids.uphold(year, whole)
+    proposal_objection, round_objection = (
+        voids.object_to(year, notice, b),
+        voids.object_to(year, notice, who="resident03"),
+    )
+    voids.uphold(year, proposal_objection, "substance")
+    voids.uphold(year, round_objection)
     year.to(year.clock.now() + timedelta(days=30))
     assert (year.cycle.state, held(year, "reserved")) == ("open", [85_000])
     ruled(year, a, False)
@@ -238,9 +241,9 @@ def test_no_page_promises_a_new_vote_where_none_follows(year: Story) -> None:
     year.to(notice.gate_unconfirmed_at)
     voids.approve(year, code)
     visits.decides(visits.takes_up(visits.letter(notice, "procedure")), "procedure")
-    said = visits.sees("resident01", f"/rounds/{year.round.code}/vote")
-    assert "这一轮已经作废" in said
-    assert "如果重新投票，开始时会另行通知" in said
+    page_text = visits.sees("resident01", f"/rounds/{year.round.code}/vote")
+    assert "这一轮已经作废" in page_text
+    assert "如果重新投票，开始时会另行通知" in page_text
 
 
 def test_an_overshoot_is_not_kept_from_frozen_money_and_the_void_waits_for_the_thaw(year: Story) -> None:
@@ -279,7 +282,7 @@ def test_nobody_is_asked_to_vote_over_no_money(year: Story, with_district: bool)
     visits = Visits(year.app, year.clock)
     assert visits.sees("", "/log/QH/entries").count("还在等表决的提案本年度办不了") == 1
     page = visits.sees("", f"/proposals/{c}")
-    assert [words in page for words in ("年度资金中已经没有钱", "查看项目进展")] == [True, False]
+    assert [phrase in page for phrase in ("年度资金中已经没有钱", "查看项目进展")] == [True, False]
     assert "会重新投票" not in visits.sees("", f"/rounds/{year.round.code}")
 
 
@@ -294,10 +297,10 @@ def test_no_new_vote_is_promised_while_the_money_for_one_is_in_doubt(
     log = visits.sees("", "/log/QH/entries")
     assert ("30天内重新投票" in log, "是否重新表决，另行公开" in log) == (False, True)
     year.pass_days(1)
-    told = " ".join(db.session.scalars(select(Letter.msgid).union(select(Announcement.msgid))))
-    assert "是否重新表决，定了以后再告诉您" in told
-    assert "会重新交由居民投票" not in told
-    assert "重新投票开始时" not in told
+    messages = " ".join(db.session.scalars(select(Letter.msgid).union(select(Announcement.msgid))))
+    assert "是否重新表决，定了以后再告诉您" in messages
+    assert "会重新交由居民投票" not in messages
+    assert "重新投票开始时" not in messages
 
 
 def test_a_new_vote_is_promised_where_the_money_for_one_is_there(year: Story) -> None:

@@ -32,11 +32,11 @@ URL, CODE = "/imported-projects/FT-LH-2025-TZ001", "FT-LH-2026-TZ001"
 
 @pytest.fixture
 def works(inside, clock, founded):
-    made = Works(inside, clock, founded)
-    made.begin(Pack(by_kind=True))
-    made.registered()
-    made.code = CODE
-    return made
+    builder = Works(inside, clock, founded)
+    builder.begin(Pack(by_kind=True))
+    builder.registered()
+    builder.code = CODE
+    return builder
 
 
 def sign_in(works, login):

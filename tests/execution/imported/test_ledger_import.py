@@ -35,9 +35,11 @@ def test_the_command_adds_nothing_the_second_time():
 @pytest.mark.each_database
 def test_an_unknown_community_is_settled_and_the_project_is_listed(client, founded):
     sign_in(client, "worker1")
-    asked = client.post(URL, data={"pasted": write_ledger(FINISHED.replace("莲花社区", "一站")).decode()})
-    assert asked.status_code == 422
-    form = next(one for one in Page(URL, 200, asked.text).forms if "reviewed" in one.values)
+    response = client.post(URL, data={"pasted": write_ledger(FINISHED.replace("莲花社区", "一站")).decode()})
+    assert response.status_code == 422
+    form = next(
+        candidate for candidate in Page(URL, 200, response.text).forms if "reviewed" in candidate.values
+    )
     question = {name: form.values[name] for name in ("token", "value_column", "value_from")}
     assert client.post(f"{URL}/confirm", data=question).status_code == 422
     preview = client.post(URL, data=question | {"value_to": "莲花社区"})

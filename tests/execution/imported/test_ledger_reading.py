@@ -65,7 +65,7 @@ def test_names_the_row_that_cannot_be_imported(row, message):
 def test_notes_what_it_fills_in_and_a_wrong_total():
     headings = "2025年台账（截至2026年3月）\n社区,项目名称,预算（元）,状态"
     ledger = read("莲花,购置座椅,3000,完成", ",书法班,2000,完成", "合计,,6000,", headings=headings)
-    assert [(one.community, one.line.kind, one.line.year) for one in ledger.entries] == [
+    assert [(entry.community, entry.line.kind, entry.line.year) for entry in ledger.entries] == [
         ("莲花", "goods", 2025),
         ("莲花", "service", 2025),
     ]

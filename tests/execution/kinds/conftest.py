@@ -9,10 +9,10 @@ from micro_projects.cycles.pack import Pack
 
 @pytest.fixture
 def works(inside, clock, founded):
-    made = Works(inside, clock, founded)
-    made.begin(Pack(procedure="simplified", by_kind=True))
-    made.oversee()
-    return made
+    builder = Works(inside, clock, founded)
+    builder.begin(Pack(procedure="simplified", by_kind=True))
+    builder.oversee()
+    return builder
 
 
 @pytest.fixture

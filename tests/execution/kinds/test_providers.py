@@ -33,10 +33,10 @@ def test_an_officer_invites_a_social_organisation_that_opens_its_own_account(for
     officer, code = forms.sign_in("officer"), "52440300DEM000009"
     with pytest.raises(Stuck, match="422"):
         invite(officer)
-    page, firm = invite(officer, credit_code=code + check_sign(code))
-    assert (firm.kind, firm.on_paper) == ("social", False)
+    page, contractor = invite(officer, credit_code=code + check_sign(code))
+    assert (contractor.kind, contractor.on_paper) == ("social", False)
     with pytest.raises(Stuck, match="已经在名录里"):
-        invite(officer, credit_code=firm.credit_code)
+        invite(officer, credit_code=contractor.credit_code)
     page = officer.send(page, "/activation-code")
     provider, password = forms.sign_in(""), "tea and opera on friday 7"
     chosen = provider.submit("/activate", code=re.search('<p class="code">(.*?)<', page.html)[1])
@@ -50,9 +50,9 @@ def test_an_officer_tied_to_a_provider_gets_no_activation_code(works, forms):
     takes_office(works.founded, "resident40", "officer", "FT")
     with begin_write() as now:
         details = works.firm(9, holders=(people.secret(works.as_("resident40").id, "name"),))
-        firm = providers.invite_provider(works.as_("officer"), details, "何社长", now, on_paper=True)
+        contractor = providers.invite_provider(works.as_("officer"), details, "何社长", now, on_paper=True)
     with refused("tied_to_firm"), begin_write() as now:
-        providers.issue_activation_code(works.as_("resident40"), firm, now)
+        providers.issue_activation_code(works.as_("resident40"), contractor, now)
 
 
 @pytest.mark.integration
@@ -76,21 +76,23 @@ def test_staff_act_for_a_provider_only_while_the_officer_allows_it(works, forms)
 
 def test_a_competing_quotation_cannot_be_entered_from_paper(works, forms):
     works.born(Money.yuan(60_000)).procuring()
-    _, firm = invite(forms.sign_in("officer"), social="y", channel="paper")
+    _, contractor = invite(forms.sign_in("officer"), social="y", channel="paper")
     with pytest.raises(Stuck, match="要密封"):
         forms.submit(
-            "worker1", "/paper-quote", ["paper"], provider=firm.credit_code, amount="58000", days="9"
+            "worker1", "/paper-quote", ["paper"], provider=contractor.credit_code, amount="58000", days="9"
         )
 
 
 @pytest.mark.integration
 def test_a_one_day_service_is_delivered_entirely_on_paper(works, forms):
     works.born(Money.yuan(6_000), "service").procuring()
-    _, firm = invite(forms.sign_in("officer"), social="y", channel="paper")
-    forms.submit("worker1", "/paper-quote", ["paper"], provider=firm.credit_code, amount="6000", days="1")
+    _, contractor = invite(forms.sign_in("officer"), social="y", channel="paper")
+    forms.submit(
+        "worker1", "/paper-quote", ["paper"], provider=contractor.credit_code, amount="6000", days="1"
+    )
     works.opened()
     with begin_write() as now:
-        award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
+        award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
     works.pass_days(14)
     forms.submit("officer", "/contract")
     contract = queries.contract(works.project.id)
@@ -128,5 +130,5 @@ def test_a_one_day_service_is_delivered_entirely_on_paper(works, forms):
     forms.submit("finance", "/settle", text="无争议。")
     account = queries.settlement(works.project.id)
     assert (account.paid, account.retention, account.penalty) == (Money.yuan(6_000), ZERO, ZERO)
-    assert forms.open("", "/delivery").text.count(firm.name) == 6
+    assert forms.open("", "/delivery").text.count(contractor.name) == 6
     assert findings() == []

@@ -40,9 +40,9 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.founded
 
 
-def refused(code: str, do: Callable[[Any], Any]) -> None:
+def refused(code: str, action: Callable[[Any], Any]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -185,8 +185,8 @@ def test_what_the_council_ended_is_not_accepted(works: Works) -> None:
 def test_no_variation_outlives_the_acceptance(works: Works) -> None:
     finished(works).looked_at(1).failed(1)
     with begin_write() as now:
-        words = (queries.milestone(works.project.id, 1), Money(0), 5, False, "等配件")
-        variation_actions.propose_variation(works.as_("worker1"), works.project, *words, now)
+        variation_args = (queries.milestone(works.project.id, 1), Money(0), 5, False, "等配件")
+        variation_actions.propose_variation(works.as_("worker1"), works.project, *variation_args, now)
     works.rectified()
     refused("variation_open", _accept(works, works.hand_over()))
     with begin_write() as now:
@@ -225,7 +225,7 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
     )
     works.verified(1, 2).asked_to_accept()
     with begin_write() as now:
-        said = impressions.say_impression(resident, works.project, "晚上看不清台阶", True, None, now)
+        impression = impressions.say_impression(resident, works.project, "晚上看不清台阶", True, None, now)
     refused(
         "not_listed",
         lambda now: impressions.say_impression(works.as_("worker1"), works.project, "好", False, None, now),
@@ -236,11 +236,13 @@ def test_residents_say_how_it_is_in_use_and_a_fault_is_answered(works: Works) ->
     )
     assert "answer_impression" in {what for what, _ in waits(works)}
     with begin_write() as now:
-        impressions.answer_impression(works.as_("worker1"), works.project, said, "本周贴反光条", now)
+        impressions.answer_impression(works.as_("worker1"), works.project, impression, "本周贴反光条", now)
     assert "answer_impression" not in {what for what, _ in waits(works)}
     refused(
         "impression_answered",
-        lambda now: impressions.answer_impression(works.as_("officer"), works.project, said, "已办", now),
+        lambda now: impressions.answer_impression(
+            works.as_("officer"), works.project, impression, "已办", now
+        ),
     )
     assert acceptance_queries.faults_said(works.project.id) == (1, 0)
     works.accepted()  # never a vote: what is said stops nothing
@@ -262,11 +264,11 @@ def test_hidden_words_are_not_shown(works: Works, client: Client) -> None:
     assert judged is not None
     assert judged.token == taken.token
     with begin_write() as now:
-        words = conduct.contributed(token)
-        assert words is not None
-        review_actions.report(works.as_("resident11"), words, "insult", "骂人", now)
+        contribution = conduct.contributed(token)
+        assert contribution is not None
+        review_actions.report(works.as_("resident11"), contribution, "insult", "骂人", now)
     with begin_write() as now:
-        review = review_queries.of_words("impression", words.said_id)
+        review = review_queries.of_words("impression", contribution.said_id)
         assert review is not None
         review_actions.decide(works.as_("moderator"), review, True, "insult", "骂人", now)
     page = client.get(path).get_data(as_text=True)

@@ -121,9 +121,9 @@ def test_public_pages_cost_eight_statements(works: Works, client: Client) -> Non
     for page in ("acceptance", "account", "warranty"):
         path = f"/projects/{works.code}/{page}"
         client.get(path)
-        with counted() as asked:
+        with counted() as statements:
             assert client.get(path).status_code == 200
-        assert len(asked) <= 8, (page, asked)
+        assert len(statements) <= 8, (page, statements)
 
 
 def test_an_impression_that_is_sent_twice_is_there_once(works: Works) -> None:

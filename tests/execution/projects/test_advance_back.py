@@ -48,14 +48,14 @@ def back(pages: ProjectPages, number: int, cause: str = "bank") -> None:
 
 
 def findings() -> list[object]:
-    return [one for check in (*ledger_checks.CHECKS, *checks.CHECKS) for one in check()]
+    return [finding for check in (*ledger_checks.CHECKS, *checks.CHECKS) for finding in check()]
 
 
 def verifies(works: Works, folder: Path) -> None:
     works.pass_days(1)
-    year, said = folder / "year.zip", io.StringIO()
+    year, output = folder / "year.zip", io.StringIO()
     year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year)], said, said) == 0, said.getvalue()
+    assert run([str(year)], output, output) == 0, output.getvalue()
 
 
 def finished(works: Works) -> None:
@@ -82,7 +82,7 @@ def test_what_was_asked_back_goes_to_its_sources_and_the_rest_waits_for_the_firm
     assert ("reclaim" in pages.waits(), "ask_rest" in pages.waits()) == (False, True)
     assert "不用再退回预付款。核实的工作还有¥1,200.00没有付" in pages.letters("contractor1")
     page = pages.read("finance")
-    assert [words for words in ("还没有退回", "前退回", "登记收回的预付款") if words in page] == []
+    assert [phrase for phrase in ("还没有退回", "前退回", "登记收回的预付款") if phrase in page] == []
     works.paid("advance", 1_200)
     assert (held(works)["contracted"], "ask_rest" in pages.waits()) == (0, False)
     assert asked_queries.is_unfinished(works.cycle_id) == (how == "replaced")
@@ -193,7 +193,9 @@ def test_a_firm_keeps_what_it_earned_whoever_sent_the_advance_back(
 def test_a_part_is_the_bank_s_once_less_than_that_is_owed(works: Works, pages: ProjectPages) -> None:
     ended(works, pages, "replaced", 2_000, 2_000)
     back(pages, 1)
-    assert [one.number for one in back_queries.sent_out(works.project.path, [Money.yuan(2_000)])] == [2]
+    assert [payment.number for payment in back_queries.sent_out(works.project.path, [Money.yuan(2_000)])] == [
+        2
+    ]
 
 
 def test_once_the_year_is_over_what_was_asked_back_goes_to_the_treasury(

@@ -42,37 +42,41 @@ def next_firm(works: Works) -> None:
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("ADVANCE_LIVES", "4"))))
 def test_whenever_an_advance_comes_back_the_year_verifies(moment: Moment, tmp_path: Path, seed: int) -> None:
-    chance, life = random.Random(seed), Purse()
+    rng, machine = random.Random(seed), Purse()
 
-    def back() -> None:
-        life.an_advance_comes_back(chance.randrange(4), chance.random() < 0.4)
+    def return_advance() -> None:
+        machine.an_advance_comes_back(rng.randrange(4), rng.random() < 0.4)
 
-    def meanwhile(*first: Callable[[], None]) -> None:
-        asks = (back, lambda: life.money_is_asked_for(2, 0, 0, 3), life.an_advance_is_paid_back)
-        for step in (*first, *chance.choices(asks, (4, 2, 1), k=chance.randrange(3))):
+    def run_with_random_steps(*first: Callable[[], None]) -> None:
+        asks = (
+            return_advance,
+            lambda: machine.money_is_asked_for(2, 0, 0, 3),
+            machine.an_advance_is_paid_back,
+        )
+        for step in (*first, *rng.choices(asks, (4, 2, 1), k=rng.randrange(3))):
             step()
-            life.the_ledger_says_what_the_papers_say()
+            machine.the_ledger_says_what_the_papers_say()
 
-    life.is_signed(chance.randrange(3), 16_000, 4_000)
-    life.the_advance_is_paid(chance.choice(ADVANCES))
-    if chance.random() < 0.8:
-        life.work_is_done(0, 0, 3)
-        life.money_is_asked_for(0, 0, 1, 3)
+    machine.is_signed(rng.randrange(3), 16_000, 4_000)
+    machine.the_advance_is_paid(rng.choice(ADVANCES))
+    if rng.random() < 0.8:
+        machine.work_is_done(0, 0, 3)
+        machine.money_is_asked_for(0, 0, 1, 3)
     if seed % 4:
-        meanwhile(lambda: life.another_firm_takes_over(False, 0))
-        meanwhile(lambda: next_firm(life.works))
-        life.the_advance_is_paid(chance.choice(ADVANCES))
+        run_with_random_steps(lambda: machine.another_firm_takes_over(False, 0))
+        run_with_random_steps(lambda: next_firm(machine.works))
+        machine.the_advance_is_paid(rng.choice(ADVANCES))
     if seed % 2:
-        meanwhile(lambda: life.it_ends(4, False))
-        life.time_passes(40)  # a firm has its time to ask again for what came back
-        meanwhile(lambda: life.tries("project.settle", 0), back)
+        run_with_random_steps(lambda: machine.it_ends(4, False))
+        machine.time_passes(40)  # a firm has its time to ask again for what came back
+        run_with_random_steps(lambda: machine.tries("project.settle", 0), return_advance)
     else:
-        life.it_is_given_up(0, "carry", False)
-        life.time_passes(40)
-        meanwhile(lambda: life.tries("project.terminate", 0), back)
-    assert life.works.project.state in (("settled", "evaluating") if seed % 2 else ("terminated",))
-    assert life.rows("SELECT 1 FROM posting WHERE act IN ('reverse', 'reclaim')")
-    verifies(life.works, tmp_path)
+        machine.it_is_given_up(0, "carry", False)
+        machine.time_passes(40)
+        run_with_random_steps(lambda: machine.tries("project.terminate", 0), return_advance)
+    assert machine.works.project.state in (("settled", "evaluating") if seed % 2 else ("terminated",))
+    assert machine.rows("SELECT 1 FROM posting WHERE act IN ('reverse', 'reclaim')")
+    verifies(machine.works, tmp_path)
     doctor = [check for module in registry.modules("checks") for check in module.CHECKS]
     found = {finding.what for check in doctor for finding in check()}
-    assert [what for what in found if not any(words in what for words in SKIPPED)] == []
+    assert [what for what in found if not any(phrase in what for phrase in SKIPPED)] == []

@@ -62,8 +62,10 @@ def test_they_are_neither_asked_nor_let_to_check_a_payment(works: Works, pages: 
 
 
 def test_the_authors_are_told_of_it_and_their_households_are_not(works: Works) -> None:
-    told = journal_hooks.find_interested_people("project", merged_in(works.born(), COAUTHOR).project.id)
-    assert told == {works.as_(login).id for login in ("resident01", COAUTHOR)}
+    interested_ids = journal_hooks.find_interested_people(
+        "project", merged_in(works.born(), COAUTHOR).project.id
+    )
+    assert interested_ids == {works.as_(login).id for login in ("resident01", COAUTHOR)}
 
 
 def test_where_a_whole_office_lives_with_the_author_another_is_asked_for(
@@ -90,13 +92,13 @@ def test_they_are_neither_asked_nor_let_to_quote(works: Works, pages: ProjectPag
             firm_actions.register_contractor(works.as_(login), works.firm(n), now)
     works.procuring()
     for login in logins:
-        asked = [
+        offers = [
             *(offered(pages, login, at, "/quote") for at in ("", "/procurement")),
             'name="amount"' in pages.opens(login, "/quote").html,
             desk_queries.to_quote(works.as_(login), works.now),
             "邀请报价" in pages.letters(login),
         ]
-        assert {bool(one) for one in asked} == {login == NEIGHBOUR}
+        assert {bool(offer) for offer in offers} == {login == NEIGHBOUR}
     for login in logins[:-1]:
         with pytest.raises(Refused, match="own_proposal"), begin_write() as now:
             procurement_actions.quote(works.as_(login), works.project, Money.yuan(9_000), 20, "", now)
@@ -104,19 +106,19 @@ def test_they_are_neither_asked_nor_let_to_quote(works: Works, pages: ProjectPag
 
 def speaks_for_the_first_firm(works: Works, login: str) -> int:
     holds(works, login, "contractor")
-    one = firm(works, 1)
+    contractor = firm(works, 1)
     with begin_write() as now:
-        change = speaker_actions.propose(works.as_("officer"), one, login, "有书面委托", now)
-        speaker_actions.confirm(works.as_("finance"), one, change.id, now)
-    return one.id
+        change = speaker_actions.propose(works.as_("officer"), contractor, login, "有书面委托", now)
+        speaker_actions.confirm(works.as_("finance"), contractor, change.id, now)
+    return contractor.id
 
 
 @pytest.mark.parametrize("login", [HOUSEMATE, COAUTHOR])
 def test_a_firm_they_came_to_speak_for_is_not_awarded(works: Works, login: str) -> None:
     merged_in(works.born(), COAUTHOR).registered().procuring().quoted()
-    theirs = speaks_for_the_first_firm(works, login)
+    contractor_id = speaks_for_the_first_firm(works, login)
     with pytest.raises(Refused, match="own_proposal"), begin_write() as now:
-        award_actions.award(works.as_("officer"), works.project, theirs, "报价合理", now)
+        award_actions.award(works.as_("officer"), works.project, contractor_id, "报价合理", now)
 
 
 def test_nor_do_they_come_to_speak_for_its_contractor(works: Works) -> None:
@@ -127,10 +129,10 @@ def test_nor_do_they_come_to_speak_for_its_contractor(works: Works) -> None:
 
 
 def test_a_letter_sent_in_its_earlier_words_still_reads_in_english(works: Works) -> None:
-    words = "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
+    msgid = "项目“%(title)s”有一步要由%(holder)s办理，但现任的%(holder)s都是提案人或与承接单位有关联，要回避：请管理员再登记一位。"
     with begin_write() as now:
         inbox.send_notification(
-            [works.as_("admin").id], build_message(words, title="座椅", holder="财务"), "/", now
+            [works.as_("admin").id], build_message(msgid, title="座椅", holder="财务"), "/", now
         )
     page = Visits(works.app, works.clock).browser("admin").get("/letters", headers={"Accept-Language": "en"})
     assert "Everyone in that role" in page.text
@@ -141,23 +143,23 @@ def test_a_firm_they_speak_for_is_not_given_a_mending(works: Works, login: str) 
     finished(works)
     left_unmended(merged_in(works, COAUTHOR))
     holds(works, login, "contractor")
-    theirs = firm(works, 2)
+    contractor = firm(works, 2)
     with begin_write() as now:
-        change = speaker_actions.propose(works.as_("officer"), theirs, login, "有书面委托", now)
-        speaker_actions.confirm(works.as_("finance"), theirs, change.id, now)
+        change = speaker_actions.propose(works.as_("officer"), contractor, login, "有书面委托", now)
+        speaker_actions.confirm(works.as_("finance"), contractor, change.id, now)
     (left,) = retention_queries.defects(works.project, 5)
-    said = (left.defect.id, theirs, Money.yuan(100), "催了三次")
+    repair_args = (left.defect.id, contractor, Money.yuan(100), "催了三次")
     with pytest.raises(Refused, match="own_proposal") as refused, begin_write() as now:
-        retention_actions.order_mending(works.as_("officer"), works.project, *said, now)
+        retention_actions.order_mending(works.as_("officer"), works.project, *repair_args, now)
     assert refused.value.refusal is retention_actions.OF_AUTHOR
     form = Visits(works.app, works.clock).sees("officer", f"/projects/{works.code}/warranty/mend")
-    assert (theirs.name in form, firm(works, 3).name in form) == (False, True)
+    assert (contractor.name in form, firm(works, 3).name in form) == (False, True)
 
 
 def test_a_firm_is_compared_with_the_author_of_a_merged_part(works: Works) -> None:
     merged_in(works.born(), COAUTHOR).registered(1)
     with begin_write() as now:
-        said = works.firm(1, owner=people.secret(works.as_(COAUTHOR).id, "name"))
-        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+        details = works.firm(1, owner=people.secret(works.as_(COAUTHOR).id, "name"))
+        firm_actions.register_contractor(works.as_("contractor1"), details, now)
     ties = tie_queries.with_overseers(works.project, firm(works, 1), works.now)
     assert (works.as_(COAUTHOR).id, "author", "name") in {(tie.person, tie.role, tie.why) for tie in ties}

@@ -42,7 +42,7 @@ def test_clean_after_a_whole_life_and_corruptions_are_named(works: Works) -> Non
     works.pass_days(16)
     assert works.project.state == "closed"
     assert examined() == []
-    for words, statement in (
+    for expected, statement in (
         ("account pool holds", "UPDATE ledger_account SET balance = balance + 1 WHERE kind = 'pool'"),
         ("add up to", "UPDATE posting SET amount = amount + 1 WHERE act = 'settle'"),
         ("is not disclosed", "UPDATE posting SET amount = amount + 1 WHERE act = 'contract'"),
@@ -68,5 +68,5 @@ def test_clean_after_a_whole_life_and_corruptions_are_named(works: Works) -> Non
         ("does not count its answers", "UPDATE evaluation SET yes = yes + 1"),
     ):
         found = corrupted(statement)
-        assert any(words in what for what in found), (words, found)
+        assert any(expected in what for what in found), (expected, found)
     assert examined() == []

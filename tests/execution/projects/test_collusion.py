@@ -69,8 +69,8 @@ class Ring:
         place = works.founded.place()
         self.acts = {
             name: [
-                (do, by, n)
-                for do in tries
+                (action, by, n)
+                for action in tries
                 for by in self.people
                 if may(by, name, place.id, place.path)
                 for n in ((0, 1) if name in CHOICE else (0,))
@@ -82,19 +82,19 @@ class Ring:
     def goes_as_far_as_it_can(self) -> None:
         """What builds, until nothing new succeeds; then what spoils, and what builds again."""
         self._build()
-        if [one for name in SPOIL for one in self.acts.get(name, ()) if self._succeeds(*one)]:
+        if [attempt for name in SPOIL for attempt in self.acts.get(name, ()) if self._succeeds(*attempt)]:
             self._build()
 
     def _build(self) -> None:
-        left = [one for name, tries in self.acts.items() if name not in SPOIL for one in tries]
+        left = [attempt for name, tries in self.acts.items() if name not in SPOIL for attempt in tries]
         done: list[Attempt] = []
-        while new := [one for one in left if one not in done and self._succeeds(*one)]:
+        while new := [attempt for attempt in left if attempt not in done and self._succeeds(*attempt)]:
             done += new
 
-    def _succeeds(self, do: Try, by: Actor, n: int) -> bool:
+    def _succeeds(self, action: Try, by: Actor, n: int) -> bool:
         try:
             with begin_write() as now:
-                do(self.works, by, now, n)
+                action(self.works, by, now, n)
         except Refused:
             return False
         return True
@@ -110,13 +110,13 @@ class Ring:
 @pytest.fixture
 def works(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     """Work has begun; one milestone was verified by other people; whoever of the ring can be is drawn for it."""
-    made = Bank(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    made.to_execution().verified(1)
-    made.with_account()
-    made.seat(*THREE[1:])  # the database seats nobody who speaks for the firm
-    return made
+    builder = Bank(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    builder.to_execution().verified(1)
+    builder.with_account()
+    builder.seat(*THREE[1:])  # the database seats nobody who speaks for the firm
+    return builder
 
 
 @pytest.fixture

@@ -216,10 +216,10 @@ def test_no_contract_before_e1_whatever_was_written(works: Works) -> None:
     from micro_projects.web.transactions import begin_write
 
     works.born().registered().procuring().quoted()
-    firm = queries.contractor_of(works.as_("contractor1").id)
-    assert firm is not None
+    contractor = queries.contractor_of(works.as_("contractor1").id)
+    assert contractor is not None
     with begin_write() as now:
-        procurement_award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
+        procurement_award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
     sql(
         "INSERT INTO contract (project_id, contractor_id, award_id, number, amount, advance, retention, penalty, "
         "penalty_most, signed_on, starts_on, ends_on, by_id, at) SELECT project_id, contractor_id, id, 'x', amount, 0, 300, 5, 500, "

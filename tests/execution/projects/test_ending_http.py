@@ -95,9 +95,9 @@ def test_another_firm_mends_what_the_contractor_left_and_is_paid_from_the_retent
     assert "代修缺陷，修好后请款" in people.as_("contractor2").get("/desk")
     assert f"{base}/payments/new" in people.get(base)
     assert "代修费，最多¥100.00" in people.get(f"{base}/payments/new")
-    mending = re.search(r'value="(mending:[0-9]+)"', people.get(f"{base}/payments/new"))
-    assert mending
-    paid(people, works, "contractor2", mending[1], "90", 4)
+    repair_option = re.search(r'value="(mending:[0-9]+)"', people.get(f"{base}/payments/new"))
+    assert repair_option
+    paid(people, works, "contractor2", repair_option[1], "90", 4)
     assert "还有¥210.00质保金" in people.get(f"{base}/warranty")
     assert "代修费，最多¥10.00" in people.as_("contractor2").get(f"{base}/payments/new")
     assert ledger.reconcile() == []
@@ -115,8 +115,8 @@ def test_the_firm_that_is_to_mend_is_reminded_and_at_last_waited_for_no_longer(
     form = pages.opens("officer", "/warranty/mend").html
     chosen = {name: choices(form, name)[-1] for name in ("defect", "firm")}
     pages.press("officer", "/warranty/mend", amount="100", reason="催了三次没有修", **chosen)
-    firm = queries.contracts(works.project.id)[0].contractor_id
-    late = records.records([firm])[firm].late
+    contractor_id = queries.contracts(works.project.id)[0].contractor_id
+    late = records.records([contractor_id])[contractor_id].late
     works.pass_days(89)
     assert "mend" in pages.waits()
     reminder = "项目“修路灯”有一步已逾期，由代修单位办理"
@@ -126,4 +126,4 @@ def test_the_firm_that_is_to_mend_is_reminded_and_at_last_waited_for_no_longer(
     works.pass_days(1)
     assert "mend" not in pages.waits()
     assert "90天没有为项目" in pages.letters("contractor2")
-    assert records.records([firm])[firm].late == late
+    assert records.records([contractor_id])[contractor_id].late == late

@@ -28,21 +28,21 @@ pytestmark = pytest.mark.founded
 
 def photo(colour: int = 30, *, taken: str = "", spot: bool = False) -> bytes:
     """A phone's photo, with what phones write into it."""
-    image, said = Image.new("RGB", (400, 300), (200, colour, 30)), Image.Exif()
+    image, exif_tags = Image.new("RGB", (400, 300), (200, colour, 30)), Image.Exif()
     if taken:
-        said.get_ifd(0x8769)[0x9003] = taken
+        exif_tags.get_ifd(0x8769)[0x9003] = taken
     if spot:
-        said.get_ifd(0x8825).update({1: "N", 2: (22.0, 33.0, 0.0), 3: "E", 4: (114.0, 6.0, 0.0)})
-    made = BytesIO()
-    image.save(made, "JPEG", exif=said)
-    return made.getvalue()
+        exif_tags.get_ifd(0x8825).update({1: "N", 2: (22.0, 33.0, 0.0), 3: "E", 4: (114.0, 6.0, 0.0)})
+    buffer = BytesIO()
+    image.save(buffer, "JPEG", exif=exif_tags)
+    return buffer.getvalue()
 
 
 def test_what_a_photo_says_of_itself() -> None:
-    told = community.told(BytesIO(photo(taken="2026:04:03 14:02:11", spot=True)))
-    assert told.taken_at is not None
-    assert told.taken_at.isoformat() == "2026-04-03T14:02:11+08:00"
-    assert told.spot == (114_100_000, 22_550_000)
+    metadata = community.told(BytesIO(photo(taken="2026:04:03 14:02:11", spot=True)))
+    assert metadata.taken_at is not None
+    assert metadata.taken_at.isoformat() == "2026-04-03T14:02:11+08:00"
+    assert metadata.spot == (114_100_000, 22_550_000)
     assert community.told(BytesIO(photo())) == exif.NOTHING
     assert community.told(BytesIO(photo(taken="yesterday"))) == exif.NOTHING
     assert community.told(BytesIO(PDF)) == exif.NOTHING
@@ -136,10 +136,10 @@ def reports(works: Works) -> list[str]:
 def test_a_month_reads_as_prose(works: Works) -> None:
     works.to_execution().paid("advance", 4_000).verified(1)
     works.pass_days(45)
-    told = reports(works)
-    assert "这个月做完并核实了“第1步”，全部工作已完成30%。" in told[0]
-    assert "这个月付了¥4,000.00，到现在一共付了¥4,000.00，合同总价¥16,000.00。" in told[0]
-    assert "完成节点“第2步”逾期了，该由承接单位办" in told[0] or "接下来是“第2步”" in told[0]
+    report_texts = reports(works)
+    assert "这个月做完并核实了“第1步”，全部工作已完成30%。" in report_texts[0]
+    assert "这个月付了¥4,000.00，到现在一共付了¥4,000.00，合同总价¥16,000.00。" in report_texts[0]
+    assert "完成节点“第2步”逾期了，该由承接单位办" in report_texts[0] or "接下来是“第2步”" in report_texts[0]
     works.pass_days(31)
     assert "这个月没有节点做完" in reports(works)[-1]
     assert "承接单位这个月没有报送新进展。" in reports(works)[-1]

@@ -79,10 +79,10 @@ def test_a_record_is_counted_from_what_happened(works: Works) -> None:
     works.to_execution().verified(1)
     works.pass_days(25)
     works.verified(2).accepted()
-    firm = queries.contractor(credit(1))
-    record = firm_records.records([firm.id])[firm.id]
+    contractor = queries.contractor(credit(1))
+    record = firm_records.records([contractor.id])[contractor.id]
     assert (record.contracts, record.steps, record.late, record.on_time) == (1, 3, 1, 66)
-    assert firm_records.records([firm.id, 999]).keys() == {firm.id}
+    assert firm_records.records([contractor.id, 999]).keys() == {contractor.id}
 
 
 def test_a_firm_replaced_by_its_own_fault_does_not_quote_for_a_year(works: Works, client: Client) -> None:
@@ -111,13 +111,13 @@ def test_the_firm_objects_and_somebody_else_finds_it_right(works: Works, client:
     newest = notices.newest(works.project.id, "E7")
     assert newest is not None
     with begin_write() as now:
-        said = Said(works.project.ref, "停工是因为小区停电，不是我们的原因。")
-        made = objection_actions.file_objection(works.as_("contractor1"), newest[0], said, now)
-    assert made.handler_id == works.as_("officer2").id  # the officer who replaced it took part
+        submission = Said(works.project.ref, "停工是因为小区停电，不是我们的原因。")
+        objection = objection_actions.file_objection(works.as_("contractor1"), newest[0], submission, now)
+    assert objection.handler_id == works.as_("officer2").id  # the officer who replaced it took part
     with begin_write() as now:
-        objection_deciding.acknowledge(works.as_("officer2"), made, now)
+        objection_deciding.acknowledge(works.as_("officer2"), objection, now)
     with begin_write() as now:
-        objection_deciding.decide(works.as_("officer2"), made, "substance", "供电部门证明属实。", now)
+        objection_deciding.decide(works.as_("officer2"), objection, "substance", "供电部门证明属实。", now)
     works.pass_days(14)
     invited(works)
     quotes(works)
@@ -128,46 +128,52 @@ def test_evidence_that_is_not_true_puts_the_firm_on_notice_once(works: Works) ->
     works.to_execution()
     for number in (1, 2):
         works.delivered(number)
-        one = queries.milestone(works.project.id, number)
+        milestone = queries.milestone(works.project.id, number)
         with begin_write() as now:
-            words = (False, "照片是另一个小区的", now)
-            milestone_actions.inspect(works.as_(SUPERVISOR), works.project, one, *words, untrue=True)
-    firm = queries.contractor(credit(1))
-    (suspension, _, notice) = firm_queries.suspensions(firm.id)[0]
+            inspection_args = (False, "照片是另一个小区的", now)
+            milestone_actions.inspect(
+                works.as_(SUPERVISOR), works.project, milestone, *inspection_args, untrue=True
+            )
+    contractor = queries.contractor(credit(1))
+    (suspension, _, notice) = firm_queries.suspensions(contractor.id)[0]
     assert (suspension.ground, notice.kind) == ("false_evidence", "E7")
-    assert len(firm_queries.suspensions(firm.id)) == 1
+    assert len(firm_queries.suspensions(contractor.id)) == 1
 
 
 def cleared(works: Works) -> None:
     """The firm objects to its newest notice, and is found right."""
     visits = Objecting(works)
-    notice = [one for one in notices.of_subject(works.project.id) if one.kind == "E7"][-1]
+    notice = [candidate for candidate in notices.of_subject(works.project.id) if candidate.kind == "E7"][-1]
     with begin_write() as now:
-        said = Said(works.project.ref, "不是我们的原因。")
-        made = objection_actions.file_objection(works.as_("contractor1"), notice, said, now)
-    visits.decides(visits.takes_up(f"/objections/{made.code}"), "substance")
+        submission = Said(works.project.ref, "不是我们的原因。")
+        objection = objection_actions.file_objection(works.as_("contractor1"), notice, submission, now)
+    visits.decides(visits.takes_up(f"/objections/{objection.code}"), "substance")
 
 
 def states() -> list[str]:
     """Of the first firm's suspensions, the newest first."""
-    return [one.state for one, _, _ in firm_queries.suspensions(queries.contractor(credit(1)).id)]
+    return [
+        suspension.state for suspension, _, _ in firm_queries.suspensions(queries.contractor(credit(1)).id)
+    ]
 
 
 @pytest.mark.each_database
 @pytest.mark.database_specific
 def test_a_firm_that_was_cleared_once_is_not_free_to_show_what_is_untrue(works: Works) -> None:
-    def untrue() -> None:
+    def report_false_evidence() -> None:
         works.delivered(1)
-        one = queries.milestone(works.project.id, 1)
+        milestone = queries.milestone(works.project.id, 1)
         with begin_write() as now:
-            words = (False, "照片是另一个小区的", now)
-            milestone_actions.inspect(works.as_(SUPERVISOR), works.project, one, *words, untrue=True)
+            inspection_args = (False, "照片是另一个小区的", now)
+            milestone_actions.inspect(
+                works.as_(SUPERVISOR), works.project, milestone, *inspection_args, untrue=True
+            )
 
     works.to_execution()
-    untrue()
+    report_false_evidence()
     cleared(works)
-    untrue()
-    untrue()
+    report_false_evidence()
+    report_false_evidence()
     assert states() == ["noticed", "void"]
     works.pass_days(14)
     assert states() == ["imposed", "void"]
@@ -219,8 +225,8 @@ def test_the_notice_of_a_second_fact_does_not_keep_the_first_on_notice(works: Wo
         with begin_write() as now:
             suspend(works.as_("officer"), works.project, ground, "经查属实。", now)
     works.pass_days(21)
-    made = firm_queries.suspensions(queries.contractor(credit(1)).id)
-    assert [one.state for one, _, _ in made] == ["imposed", "imposed"]
+    suspensions = firm_queries.suspensions(queries.contractor(credit(1)).id)
+    assert [suspension.state for suspension, _, _ in suspensions] == ["imposed", "imposed"]
 
 
 @pytest.mark.each_database
@@ -283,14 +289,14 @@ def test_what_a_terminated_project_left_undone_was_not_done_in_time(works: Works
     works.to_execution().terminating().pass_days(12)
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
-    firm = queries.contractor(credit(1))
-    record = firm_records.records([firm.id])[firm.id]
+    contractor = queries.contractor(credit(1))
+    record = firm_records.records([contractor.id])[contractor.id]
     assert (record.steps, record.late) == (1, 1)  # the first milestone was overdue
 
 
 def record_of_first() -> firm_rules.Record:
-    firm = queries.contractor(credit(1))
-    return firm_records.records([firm.id])[firm.id]
+    contractor = queries.contractor(credit(1))
+    return firm_records.records([contractor.id])[contractor.id]
 
 
 def test_what_is_overdue_and_not_done_counts_against_a_firm(works: Works, client: Client) -> None:

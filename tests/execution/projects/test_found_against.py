@@ -29,9 +29,9 @@ def found(works: Works, severity: str = "defect", payment: int | None = None) ->
 
 
 def refusal(works: Works, finding: Finding) -> str:
-    said = (finding.id, firm(works, 2), Money.yuan(10), "催了三次")
+    repair_args = (finding.id, firm(works, 2), Money.yuan(10), "催了三次")
     with pytest.raises(Refused) as caught, begin_write() as now:
-        retention_actions.order_mending(works.as_("officer"), works.project, *said, now)
+        retention_actions.order_mending(works.as_("officer"), works.project, *repair_args, now)
     return caught.value.refusal.code
 
 
@@ -42,12 +42,12 @@ def test_each_firm_answers_for_its_own_time(works: Works, pages: ProjectPages) -
     works.replaced()
     pages.next_firm("contractor2", 10_000)
     found(works)
-    one, other = (firm(works, n).id for n in (1, 2))
-    steps = records.records([other])[other].steps
+    first_id, second_id = (firm(works, n).id for n in (1, 2))
+    steps = records.records([second_id])[second_id].steps
     pages.press("finance", "/reclaim")
-    counted = records.records([one, other])
-    assert (counted[one].findings, counted[other].findings) == (len(earlier), 1)
-    assert counted[other].steps == steps
+    counted = records.records([first_id, second_id])
+    assert (counted[first_id].findings, counted[second_id].findings) == (len(earlier), 1)
+    assert counted[second_id].steps == steps
 
 
 def test_only_a_defect_of_the_work_goes_to_another_firm(works: Works, pages: ProjectPages) -> None:
@@ -58,7 +58,7 @@ def test_only_a_defect_of_the_work_goes_to_another_firm(works: Works, pages: Pro
     assert "还有2件没有办完" in page.text
     assert "前修好" not in page.text
     assert "/warranty/mend" not in page.html
-    assert [refusal(works, one) for one in others] == ["no_such_defect"] * 2
+    assert [refusal(works, finding) for finding in others] == ["no_such_defect"] * 2
 
 
 def test_a_firm_that_answered_has_its_time_again(works: Works, pages: ProjectPages) -> None:

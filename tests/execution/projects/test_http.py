@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 def chosen(works: Works, people: People, base: str) -> None:
     """A contractor registers, quotes, is awarded; E1 runs out."""
-    firm = {
+    registration = {
         "name": "青禾安居工程有限公司",
         "credit_code": "91440300DEM000009W",
         "address": "青禾路 1 号",
@@ -31,13 +31,13 @@ def chosen(works: Works, people: People, base: str) -> None:
         "owner": "周法人",
     }
     assert 'name="credit_code"' in people.as_("contractor1").get("/contractor")
-    people.post("/contractor", **firm)
+    people.post("/contractor", **registration)
     people.as_("officer").get(f"{base}/procure")
     opens = (works.now + timedelta(days=1)).astimezone(ZONE).strftime("%Y-%m-%dT%H:%M")
     assert "请填写这一项" in people.post(f"{base}/procure", 422, text="", opens_at=opens)
-    kept = people.post(f"{base}/procure", 422, text="座椅四张，只问一家", opens_at="2026-01-01T09:00")
-    assert "座椅四张，只问一家" in kept
-    assert "开启报价的时间要晚于现在" in kept
+    page = people.post(f"{base}/procure", 422, text="座椅四张，只问一家", opens_at="2026-01-01T09:00")
+    assert "座椅四张，只问一家" in page
+    assert "开启报价的时间要晚于现在" in page
     opens = (works.now + timedelta(days=1)).astimezone(ZONE).strftime("%Y-%m-%dT%H:%M")
     people.post(f"{base}/procure", text="座椅四张，只问一家", opens_at=opens)
     people.as_("contractor1").get(f"{base}/quote")

@@ -98,8 +98,10 @@ def test_an_invitation_ends_with_its_project_and_so_does_its_key(works: Works, p
 def test_the_notice_of_an_award_that_fell_lets_nothing_go_on(works: Works) -> None:
     works.born().registered().procuring().quoted()
     with begin_write() as now:
-        made = award_actions.award(works.as_("officer"), works.project, firm(works, 1).id, "报价合理", now)
-        award_actions.cancel_award(works.as_("officer"), works.project, made, FIRM_SUSPENDED, now)
+        award = award_actions.award(works.as_("officer"), works.project, firm(works, 1).id, "报价合理", now)
+        award_actions.cancel_award(works.as_("officer"), works.project, award, FIRM_SUSPENDED, now)
     works.pass_days(14)
-    said = [one.sentence for one in log.entries_of(works.project.ref) if one.kind == "notice.released"]
-    assert said == [ONLY_OVER]
+    sentences = [
+        entry.sentence for entry in log.entries_of(works.project.ref) if entry.kind == "notice.released"
+    ]
+    assert sentences == [ONLY_OVER]

@@ -21,11 +21,11 @@ HELD = "发票的购买方不是付款单位"
 
 @pytest.fixture
 def bank(inside, clock, founded):
-    made = Bank(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    made.to_execution()
-    return made
+    builder = Bank(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    builder.to_execution()
+    return builder
 
 
 def send_invoice(bank, people, buyer, status=303, **typed):
@@ -99,8 +99,8 @@ def test_the_names_of_a_paying_body(buyer, matches):
 
 def test_the_buyer_is_read_from_xml_and_xbrl():
     assert read(invoices.xml(buyer=STRANGER))[0].buyer == STRANGER
-    said = read(invoices.xbrl())[0]
-    assert (said.buyer, said.buyer_code) == ("莲花社区居委会", "55440300DEM000001X")
+    invoice = read(invoices.xbrl())[0]
+    assert (invoice.buyer, invoice.buyer_code) == ("莲花社区居委会", "55440300DEM000001X")
 
 
 @pytest.mark.parametrize(

@@ -43,10 +43,14 @@ REGISTER = "/c/FT-LH/bank/invoices"
     ],
 )
 def test_every_form_of_an_electronic_invoice_says_the_same(body: bytes) -> None:
-    said, own = read(body)
-    assert (said.number, said.issued_on, said.seller_code) == (NUMBER, date(2026, 3, 2), credit(1))
-    assert (said.seller, said.total, said.tax) == ("青禾1号工程有限公司", Money.yuan(4_000), Money(11_650))
-    assert read(own)[0] == said
+    invoice, stored_body = read(body)
+    assert (invoice.number, invoice.issued_on, invoice.seller_code) == (NUMBER, date(2026, 3, 2), credit(1))
+    assert (invoice.seller, invoice.total, invoice.tax) == (
+        "青禾1号工程有限公司",
+        Money.yuan(4_000),
+        Money(11_650),
+    )
+    assert read(stored_body)[0] == invoice
 
 
 def test_a_tax_free_invoice_has_no_tax() -> None:
@@ -87,8 +91,8 @@ def sent(body: bytes, name: str = "发票.xml", **typed: Any) -> dict[str, Any]:
 @pytest.mark.founded
 def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, client: Client) -> None:
     today = works.to_execution().today()
-    new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
-    page = firm.post(new, 422, **sent(invoices.xml(seller=credit(1), on=today), amount=""))
+    new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
+    page = contractor.post(new, 422, **sent(invoices.xml(seller=credit(1), on=today), amount=""))
     assert "已经读出发票，还没有提交" in page
     assert queries.payments(works.project.id) == []
     for value in (NUMBER, str(today), "116.50", "4000.00"):
@@ -101,7 +105,7 @@ def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, cli
         "amount": "4000",
         "issued_on": str(today),
     }
-    firm.post(new, tax="116.50", **again, **{"invoice-kept": carried})
+    contractor.post(new, tax="116.50", **again, **{"invoice-kept": carried})
 
     payment = f"/projects/{works.code}/payments/1"
     checker = People(client).as_("worker1")
@@ -120,11 +124,11 @@ def test_what_was_read_is_confirmed_and_stands_in_the_register(works: Works, cli
 @pytest.mark.founded
 def test_an_invoice_that_speaks_of_something_else_is_named(works: Works, client: Client) -> None:
     today = works.to_execution().today()
-    new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
-    whole = {"number": NUMBER, "amount": "4000", "issued_on": str(today), "tax": "116.50"}
+    new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
+    fields = {"number": NUMBER, "amount": "4000", "issued_on": str(today), "tax": "116.50"}
 
     def refused(body: bytes, **other: str) -> str:
-        return firm.post(new, 422, **sent(body, **whole | other))
+        return contractor.post(new, 422, **sent(body, **fields | other))
 
     assert "是乙公司（" in refused(invoices.xml(seller=credit(2), name="乙公司", on=today))
     own = invoices.xml(seller=credit(1), on=today)
@@ -133,18 +137,20 @@ def test_an_invoice_that_speaks_of_something_else_is_named(works: Works, client:
     assert "开票日期或者税额" in refused(own, tax="1")
     assert "没有读出电子发票" in refused(b"<a/>")
     assert queries.payments(works.project.id) == []
-    firm.post(new, **sent(invoices.ofd(credit(1), "3000.00", today), "a.ofd", **whole | {"amount": "3000"}))
-    second = sent(invoices.ofd(credit(1), "1000.00", today), **whole | {"amount": "1000"})
-    assert "已经用在项目" in firm.post(new, 422, **second)
+    contractor.post(
+        new, **sent(invoices.ofd(credit(1), "3000.00", today), "a.ofd", **fields | {"amount": "3000"})
+    )
+    second = sent(invoices.ofd(credit(1), "1000.00", today), **fields | {"amount": "1000"})
+    assert "已经用在项目" in contractor.post(new, 422, **second)
 
 
 @pytest.mark.founded
 def test_an_invoice_without_its_sellers_code_is_known_by_the_name(works: Works, client: Client) -> None:
     today = works.to_execution().today()
-    new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
-    whole = {"number": NUMBER, "amount": "4000", "issued_on": str(today), "tax": "116.50"}
-    assert "是乙公司（" in firm.post(new, 422, **sent(invoices.xml(name="乙公司", on=today), **whole))
-    firm.post(new, **sent(invoices.xml(name="青禾１号 工程有限公司", on=today), **whole))
+    new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
+    fields = {"number": NUMBER, "amount": "4000", "issued_on": str(today), "tax": "116.50"}
+    assert "是乙公司（" in contractor.post(new, 422, **sent(invoices.xml(name="乙公司", on=today), **fields))
+    contractor.post(new, **sent(invoices.xml(name="青禾１号 工程有限公司", on=today), **fields))
 
 
 @pytest.mark.founded
@@ -166,26 +172,26 @@ def test_who_checks_a_request_types_what_the_firm_left_out(works: Works, client:
 @pytest.mark.founded
 def test_an_invoice_is_not_used_again_beside_another(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice="111")
-    new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
+    new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
     for number in ("111,222", "222、111", "222；333"):
-        assert "只能填一张发票的号码" in firm.post(new, 422, number=number, **typed)
-    assert "已经用在项目" in firm.post(new, 422, number="111，", **typed)
+        assert "只能填一张发票的号码" in contractor.post(new, 422, number=number, **typed)
+    assert "已经用在项目" in contractor.post(new, 422, number="111，", **typed)
 
 
 @pytest.mark.founded
 def test_nothing_typed_beside_its_number_makes_an_invoice_a_new_one(works: Works, client: Client) -> None:
     works.to_execution().requested("advance", 1_000, invoice=NUMBER)
-    new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
+    new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
     for number in (f"{NUMBER} {NUMBER[:-1]}9", f"{NUMBER}/79", f"{NUMBER}-2"):
-        assert "最多20位数字" in firm.post(new, 422, number=number, **typed)
+        assert "最多20位数字" in contractor.post(new, 422, number=number, **typed)
     for number in ("12345678 12345679", "12345678／12345679", "12345678和12345679"):
-        assert "只能填一张发票的号码" in firm.post(new, 422, number=number, **typed)
+        assert "只能填一张发票的号码" in contractor.post(new, 422, number=number, **typed)
     for number in (f"{NUMBER}。", f"号码：{NUMBER}", f"{NUMBER}（尾款）"):
-        assert "已经用在项目" in firm.post(new, 422, number=number, **typed)
+        assert "已经用在项目" in contractor.post(new, 422, number=number, **typed)
     for number in ("044031900111 12345678", "4403191130 12345678", "26442000 00001234 5679"):
-        firm.post(new, number=number, **typed)
+        contractor.post(new, number=number, **typed)
 
 
 @pytest.mark.founded
@@ -193,7 +199,7 @@ def test_an_invoice_of_eight_digits_is_the_same_with_or_without_its_code(
     works: Works, client: Client
 ) -> None:
     works.to_execution().requested("advance", 1_000, invoice="4403191130 87654321")
-    new, firm = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
+    new, contractor = f"/projects/{works.code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
     for number in (
         "4403191130-87654321",
@@ -201,24 +207,24 @@ def test_an_invoice_of_eight_digits_is_the_same_with_or_without_its_code(
         "4403191130 No.87654321",
         "87654321号",
     ):
-        assert "已经用在项目" in firm.post(new, 422, number=number, **typed)
-    firm.post(new, number="00001111", **typed)
+        assert "已经用在项目" in contractor.post(new, 422, number=number, **typed)
+    contractor.post(new, number="00001111", **typed)
     for number in ("00001111。", "044031900111/00001111"):
-        assert "已经用在项目" in firm.post(new, 422, number=number, **typed)
+        assert "已经用在项目" in contractor.post(new, 422, number=number, **typed)
     for number in ("044031900111/87654321", "SJ00001111"):
-        firm.post(new, number=number, **typed)
+        contractor.post(new, number=number, **typed)
 
 
 @pytest.mark.founded
 def test_a_day_and_a_serial_are_one_number_and_a_range_is_several(works: Works, client: Client) -> None:
-    new, firm = f"/projects/{works.to_execution().code}/payments/new", People(client).as_("contractor1")
+    new, contractor = f"/projects/{works.to_execution().code}/payments/new", People(client).as_("contractor1")
     typed = {"what": "advance", "issuer": credit(1), "amount": "1000"}
     for number in ("20260302-00000001", "20260303-00000001"):
-        firm.post(new, number=number, **typed)
+        contractor.post(new, number=number, **typed)
     for number in ("20260302-00000001", "2026030200000001", "No.20260302-00000001号"):
-        assert "已经用在项目" in firm.post(new, 422, number=number, **typed)
+        assert "已经用在项目" in contractor.post(new, 422, number=number, **typed)
     for number in ("20260302-20260305", "12345678-12345679", "20260302/00000002", "20261302-00000001"):
-        assert "只能填一张发票的号码" in firm.post(new, 422, number=number, **typed)
+        assert "只能填一张发票的号码" in contractor.post(new, 422, number=number, **typed)
 
 
 @pytest.mark.founded

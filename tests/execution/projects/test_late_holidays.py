@@ -31,17 +31,17 @@ def lose_the_last_day(works: Works, until) -> None:
 
 
 def late(works: Works, what: str) -> bool:
-    return any(one.what == what and one.overdue_at for one in queries.waits(works.project.id))
+    return any(wait.what == what and wait.overdue_at for wait in queries.waits(works.project.id))
 
 
 @pytest.mark.each_database
 def test_a_firm_is_not_replaced_unheard_for_a_day_that_became_a_holiday(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
-        made = replacement_actions.propose_replacement(
+        replacement = replacement_actions.propose_replacement(
             works.as_("officer"), works.project, "停工", "contractor", now
         )
-    lose_the_last_day(works, made.hear_until)
+    lose_the_last_day(works, replacement.hear_until)
     refused(
         "still_hearing", lambda now: replacement_actions.replace(works.as_("finance"), works.project, now)
     )
@@ -56,10 +56,10 @@ def test_a_firm_is_not_replaced_unheard_for_a_day_that_became_a_holiday(works: W
 def test_the_council_waits_for_the_day_that_the_firm_gained(works: Works) -> None:
     works.to_execution()
     with begin_write() as now:
-        made = termination_actions.propose_termination(
+        termination = termination_actions.propose_termination(
             works.as_("worker1"), works.project, "停工", "contractor", now
         )
-    lose_the_last_day(works, made.hear_until)
+    lose_the_last_day(works, termination.hear_until)
     assert cycle_hooks.list_due_motions("project.terminate", works.founded.community, works.now) == []
     with begin_write() as now:
         termination_actions.say_its_side(works.as_("contractor1"), works.project, "下周复工", now)
@@ -87,7 +87,7 @@ def test_who_must_wait_for_the_firm_is_not_called_late_for_its_days(works: Works
             termination_actions.propose_termination(
                 works.as_("officer"), works.project, "停工", "nobody", now
             )
-    [due] = [one.due_at for one in queries.waits(works.project.id) if one.what == step]
+    [due] = [wait.due_at for wait in queries.waits(works.project.id) if wait.what == step]
     today, days = works.now.astimezone(ZONE).date(), (due - works.now).days + 1
     holidays.enter({today + timedelta(days=n): False for n in range(1, days + 1)})
     works.pass_days(days)
@@ -116,8 +116,8 @@ def test_an_invitation_that_lost_a_day_is_not_the_last_one(works: Works, holiday
         procurement_actions.reinvite(works.as_("officer"), works.project, "座椅四张", opens, now)
 
     def award(now) -> None:
-        firm = queries.contractor_of(works.as_("contractor1").id)
-        award_actions.award(works.as_("officer"), works.project, firm.id, "只有一家", now)
+        contractor = queries.contractor_of(works.as_("contractor1").id)
+        award_actions.award(works.as_("officer"), works.project, contractor.id, "只有一家", now)
 
     with begin_write() as now:
         invite(now)

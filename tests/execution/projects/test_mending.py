@@ -98,12 +98,12 @@ def test_who_is_tied_to_the_firm_that_mends_neither_checks_nor_pays(
 ) -> None:
     finished(works)
     with begin_write() as now:
-        said = works.firm(2, owner=people.secret(works.as_(who).id, "name"))
-        firm_actions.register_contractor(works.as_("contractor2"), said, now)
+        details = works.firm(2, owner=people.secret(works.as_(who).id, "name"))
+        firm_actions.register_contractor(works.as_("contractor2"), details, now)
     left_unmended(works)
     given_to(pages, 2, 300)
     facts = db.session.scalars(sa.select(ContentPart.body).where(ContentPart.name == "facts"))
-    assert any(b'"defect":' in one and f'"role":"{role}"'.encode() in one for one in facts)
+    assert any(b'"defect":' in body and f'"role":"{role}"'.encode() in body for body in facts)
     asks(pages, 2, 300)
     if who == "finance":
         carries(works, "worker1", "verify")
@@ -156,8 +156,8 @@ def test_its_pay_that_the_bank_sent_back_is_not_the_contractors(works: Works, pa
     pages.press("finance", "/payments/4/reverse", cause="bank", reason="账号不符")
     with begin_write() as now:
         confirm_reversal(works.as_("officer"), works.project, payment(works.project.id, 4), now)
-    told = db.session.scalars(sa.select(LogEntry.sentence).filter_by(kind="money.reverse")).one()
-    assert told.endswith("钱还要付给代修的单位。")
+    sentence = db.session.scalars(sa.select(LogEntry.sentence).filter_by(kind="money.reverse")).one()
+    assert sentence.endswith("钱还要付给代修的单位。")
     assert "重新请款" not in Visits(works.app, works.clock).sees("contractor1", "/desk")
     works.pass_days(35)
     assert "一直没有请款" not in pages.letters("contractor1")
@@ -177,7 +177,7 @@ def test_its_invoice_is_not_older_than_the_order_to_mend(works: Works, pages: Pr
 
 @pytest.mark.each_database
 def test_a_desk_asks_as_often_for_two_mendings_as_for_one(works: Works, pages: ProjectPages) -> None:
-    def asked(rows: int) -> int:
+    def count_queries(rows: int) -> int:
         worker = works.as_("worker1")
         db.session.expire_all()
         with counted() as statements:
@@ -186,11 +186,11 @@ def test_a_desk_asks_as_often_for_two_mendings_as_for_one(works: Works, pages: P
 
     under_mending(pages)
     asks(pages, 2, 100)
-    one = asked(1)
+    baseline = count_queries(1)
     left_unmended(works, "resident11", "扶手生锈脱落")
     given_to(pages, 3, 100)
     asks(pages, 3, 100)
-    assert asked(2) == one == 4
+    assert count_queries(2) == baseline == 4
 
 
 def test_no_retention_that_is_set_apart_goes_back_with_a_mistaken_payment(
@@ -198,9 +198,9 @@ def test_no_retention_that_is_set_apart_goes_back_with_a_mistaken_payment(
 ) -> None:
     """¥90 were kept from the second payment and ¥210 from the third; ¥100 are for the mending."""
     under_mending(pages)
-    said = {"cause": "mistake", "reason": "付重了"}
-    assert "留给了代修的单位" in pages.press("finance", "/payments/3/reverse", 409, **said)
-    pages.press("finance", "/payments/2/reverse", **said)
+    fields = {"cause": "mistake", "reason": "付重了"}
+    assert "留给了代修的单位" in pages.press("finance", "/payments/3/reverse", 409, **fields)
+    pages.press("finance", "/payments/2/reverse", **fields)
     pages.press("officer", "/payments/2/reverse/confirm")
     assert ledger.balance(works.project.id, "retention") == Money.yuan(210)
     pages.press("finance", "/payments/3/reverse", cause="bank", reason="户名不符")
@@ -212,5 +212,5 @@ def test_retention_that_paid_a_mending_is_not_said_to_be_returned(works: Works, 
     asks(pages, 2, 100)
     carries(works, "worker1", "verify")
     carries(works, "finance", "release")
-    said = pages.press("finance", "/payments/3/reverse", 409, cause="mistake", reason="付重了")
-    assert ("付给了代修的单位" in said, "在银行流水里写明" in said) == (True, True)
+    page_text = pages.press("finance", "/payments/3/reverse", 409, cause="mistake", reason="付重了")
+    assert ("付给了代修的单位" in page_text, "在银行流水里写明" in page_text) == (True, True)

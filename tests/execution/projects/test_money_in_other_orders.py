@@ -52,7 +52,7 @@ def test_an_advance_asked_back_under_the_next_contract_leaves_the_first_one_s_al
     next_contract(works, pages).paid("advance", 1_800, invoice="B-1").terminating()
     pages.press("officer", "/terminate")
     sums = [Money.yuan(1_200), Money.yuan(1_800)]
-    assert [one.number for one in back_queries.sent_out(works.project.path, sums)] == [1]
+    assert [payment.number for payment in back_queries.sent_out(works.project.path, sums)] == [1]
     pages.press("finance", "/payments/1/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/1/reverse/confirm")
     assert contracted(works) == Money.yuan(4_200)
@@ -88,9 +88,9 @@ def test_a_penalty_is_taken_from_nothing_but_what_the_firm_still_gets(
     """¥500 are left of its second part; the ¥2,000 that no payment plan had are a remainder."""
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
     struck_out(works, pages, 6_500).settled()
-    made = queries.settlement(works.project.id)
-    assert made is not None
-    assert (made.penalty, made.remainder) == (Money.yuan(500), Money.yuan(2_000))
+    settlement = queries.settlement(works.project.id)
+    assert settlement is not None
+    assert (settlement.penalty, settlement.remainder) == (Money.yuan(500), Money.yuan(2_000))
     assert "应付承接单位¥7,000.00" in "".join(pages.read("", "/account").split())
     pages.press("finance", "/payments/2/reverse", cause="bank", reason="户名不符")
     pages.press("officer", "/payments/2/reverse/confirm")
@@ -174,6 +174,6 @@ def test_what_comes_back_after_the_draft_does_not_raise_its_penalty(
     else:
         works.pass_days(31)
     with begin_write() as now:
-        made = settle(works.as_("finance"), works.project, "账目核对一致", now)
-        assert (made.penalty, made.remainder) == (Money.yuan(500), Money.yuan(2_000))
+        settlement = settle(works.as_("finance"), works.project, "账目核对一致", now)
+        assert (settlement.penalty, settlement.remainder) == (Money.yuan(500), Money.yuan(2_000))
     assert contracted(works) == Money.yuan(0 if asks else 3_000)

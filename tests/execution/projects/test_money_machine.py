@@ -135,24 +135,24 @@ class Purse(RuleBasedStateMachine):
 
     def does(self, name: str, login: str, n: int, how: int = 0) -> bool:
         """Anybody, whether or not they may."""
-        do = EVERY[name][how % len(EVERY[name])]
+        action = EVERY[name][how % len(EVERY[name])]
         db.session.rollback()
         before = self.rows(TRACES)
         try:
             with begin_write() as now:
-                of = (
+                request = (
                     payment(self.works, n)
                     if name in ("project.release_payment", "project.confirm_reversal")
                     else None
                 )
-                do(self.works, self.works.as_(login), now, n)
+                action(self.works, self.works.as_(login), now, n)
         except Refused:
             assert self.rows(TRACES) == before
             return False
-        if of is not None and of.state == "released":
-            self.out[of.number] = of.amount.fen
-        elif of is not None:
-            self.out.pop(of.number, None)
+        if request is not None and request.state == "released":
+            self.out[request.number] = request.amount.fen
+        elif request is not None:
+            self.out.pop(request.number, None)
         return True
 
     @initialize(
@@ -204,7 +204,7 @@ class Purse(RuleBasedStateMachine):
     def an_advance_comes_back(self, n: int, mistake: bool) -> None:
         """One of its parts, of whichever firm, however long ago it was paid."""
         newest = enumerate(queries.payments(self.project)[::-1])
-        paid = [at for at, one in newest if (one.kind, one.state) == ("advance", "released")]
+        paid = [at for at, request in newest if (request.kind, request.state) == ("advance", "released")]
         at = paid[n % len(paid)] if paid else 0
         if paid and self.does(BACK[0], "finance", at, mistake):
             self.does(BACK[1], "officer", at)
@@ -248,7 +248,7 @@ class Purse(RuleBasedStateMachine):
     def votes(self, purpose: str, choice: str) -> None:
         """The council decides, if this is on its agenda."""
         due = cycle_hooks.list_due_motions(purpose, self.works.founded.community, self.works.now)
-        if choice and any(one.subject.id == self.project for one in due):
+        if choice and any(motion.subject.id == self.project for motion in due):
             with begin_write() as now:
                 cycle_hooks.apply_motion_decision(
                     purpose, self.project, choice, self.works.as_("moderator"), now
@@ -325,12 +325,14 @@ class Purse(RuleBasedStateMachine):
     def the_ledger_says_what_the_papers_say(self) -> None:
         db.session.rollback()
         accounts = self.rows(BALANCES)
-        assert all(kept == posted for _, _, kept, posted in accounts)
-        assert sum(kept for _, _, kept, _ in accounts) == 0
+        assert all(balance == posted for _, _, balance, posted in accounts)
+        assert sum(balance for _, _, balance, _ in accounts) == 0
         assert all(
-            kept >= 0 for kind, _, kept, _ in accounts if kind not in ("grant", "brought", "contributed")
+            balance >= 0
+            for kind, _, balance, _ in accounts
+            if kind not in ("grant", "brought", "contributed")
         )
-        held = {kind: kept for kind, of_cycle, kept, _ in accounts if not of_cycle}
+        held = {kind: balance for kind, of_cycle, balance, _ in accounts if not of_cycle}
         released = self.rows(RELEASED)
         ((state, approved, cap, supplements, gifts),) = self.rows(BOUND)
         kept_back = sum(-r.amount if r.kind in ("retention", "mending") else r.withheld for r in released)
@@ -412,11 +414,11 @@ def moment(
 @pytest.mark.logs_errors  # the signer remembers what was taken back
 def test_no_fen_is_lost_or_paid_twice(moment: Moment) -> None:
     longer = os.environ.get("MONEY_MACHINE")
-    lives, steps = map(int, (longer or "5x10").split("x"))
+    examples, steps = map(int, (longer or "5x10").split("x"))
     run_state_machine_as_test(
         Purse,
         settings=settings(
-            max_examples=lives,
+            max_examples=examples,
             stateful_step_count=steps,
             phases=(Phase.explicit, Phase.generate),  # each step is an act in words: read it as it is
             deadline=None,
@@ -429,22 +431,22 @@ def test_no_fen_is_lost_or_paid_twice(moment: Moment) -> None:
 
 def test_the_bank_s_part_is_no_mere_refusal(moment: Moment) -> None:
     """What is always refused would show nothing: ¥3,000 are paid and shown by the bank, then taken for something else."""
-    life = Purse()
-    life.is_signed(0, 16_000, 4_000)
-    life.the_bank_says_what_it_paid(0, changes=True, undone=False)
-    assert [tuple(row) for row in life.rows(MATCHED)] == [(3_000_00, 3_000_00)]
-    life.a_line_of_the_bank_is_one_thing_and_what_moved_is_shown_once()
-    assert life.tries("bank.undo_match", 0)
-    life.tries("bank.match", 0)
-    assert life.rows(MATCHED) == []
-    assert life.rows("SELECT COUNT(*) FROM paying_account")[0][0] == 2
+    machine = Purse()
+    machine.is_signed(0, 16_000, 4_000)
+    machine.the_bank_says_what_it_paid(0, changes=True, undone=False)
+    assert [tuple(row) for row in machine.rows(MATCHED)] == [(3_000_00, 3_000_00)]
+    machine.a_line_of_the_bank_is_one_thing_and_what_moved_is_shown_once()
+    assert machine.tries("bank.undo_match", 0)
+    machine.tries("bank.match", 0)
+    assert machine.rows(MATCHED) == []
+    assert machine.rows("SELECT COUNT(*) FROM paying_account")[0][0] == 2
 
 
 @pytest.mark.parametrize("replaced", [True, False])
 def test_a_counter_entry_is_no_mere_refusal(moment: Moment, replaced: bool) -> None:
-    life = Purse()
-    life.is_signed(2, 16_000, 4_000, wrong=True)
-    life.an_advance_is_said_to_be_back_and_is_not(0, replaced, 1)
-    assert life.rows("SELECT COUNT(*) FROM strike WHERE confirmed")[0][0] == 2
-    life.the_ledger_says_what_the_papers_say()
-    life.teardown()
+    machine = Purse()
+    machine.is_signed(2, 16_000, 4_000, wrong=True)
+    machine.an_advance_is_said_to_be_back_and_is_not(0, replaced, 1)
+    assert machine.rows("SELECT COUNT(*) FROM strike WHERE confirmed")[0][0] == 2
+    machine.the_ledger_says_what_the_papers_say()
+    machine.teardown()

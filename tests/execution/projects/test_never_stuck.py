@@ -87,8 +87,8 @@ def test_the_retention_is_claimed_by_the_invoices_it_was_kept_from(works: Works,
     ask = {"what": "retention", "issuer": credit(1), "amount": "100"}
     people.post(new, **ask, number="")
     people.post(new, **ask, number=second.lower())
-    one = queries.payment(works.project.id, 5)
-    assert (one.invoice_number, one.used_before) == (f"{first},{second}", True)
+    payment = queries.payment(works.project.id, 5)
+    assert (payment.invoice_number, payment.used_before) == (f"{first},{second}", True)
     with pytest.raises(Refused, match="not_payable"):
         works.requested("retention", 101)
     assert "质保金扣自这些发票" in people.get(f"/projects/{works.code}/payments/4")
@@ -150,12 +150,12 @@ def test_a_replaced_firm_that_never_asks_stops_neither_account_nor_year(works: W
     finished_by_another(works)
     assert works.project.state == "settled"
     assert held(works) == {"contracted": 4_200, "retention": 300, "paid": 11_500}
-    letters = told(works, "contractor2")
-    assert "换了承接单位" in letters
-    assert "期限过了，钱仍留着" in letters
-    made = queries.settlement(works.project.id)
-    assert made is not None
-    assert (made.owed, made.remainder) == (Money.yuan(4_200), Money(0))
+    notifications = told(works, "contractor2")
+    assert "换了承接单位" in notifications
+    assert "期限过了，钱仍留着" in notifications
+    settlement = queries.settlement(works.project.id)
+    assert settlement is not None
+    assert (settlement.owed, settlement.remainder) == (Money.yuan(4_200), Money(0))
     people, base = People(client), f"/projects/{works.code}"
     page = people.get(f"{base}/account")
     assert (
@@ -182,20 +182,20 @@ def test_whoever_verifies_the_year_finds_it_exact(works: Works, tmp_path: Path) 
     finished_by_another(works).pass_days(400)
     with begin_write() as now:
         invoice = (credit(1), "")
-        firm, amount = works.as_("contractor1"), Money.yuan(300)
-        payment_actions.request_payment(firm, works.project, "retention", None, amount, invoice, now)
-    for login, do in (
+        contractor, amount = works.as_("contractor1"), Money.yuan(300)
+        payment_actions.request_payment(contractor, works.project, "retention", None, amount, invoice, now)
+    for login, action in (
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
         with begin_write() as now:
-            do(works.as_(login), works.project, queries.payment(works.project.id, 4), now)
+            action(works.as_(login), works.project, queries.payment(works.project.id, 4), now)
     works.pass_days(1)
     assert [found for check in (*checks.CHECKS, *ledger_checks.CHECKS) for found in check()] == []
-    year, said = tmp_path / "year.zip", io.StringIO()
+    year, output = tmp_path / "year.zip", io.StringIO()
     year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year), "--json", "--lang", "en"], said, io.StringIO()) == 0
-    assert json.loads(said.getvalue())["findings"] == []
+    assert run([str(year), "--json", "--lang", "en"], output, io.StringIO()) == 0
+    assert json.loads(output.getvalue())["findings"] == []
 
 
 def sum_of(page: str, label: str) -> str:
@@ -217,18 +217,18 @@ def test_a_replaced_firm_s_quotation_and_record_say_what_happened(works: Works, 
     """Its second part was due on the twentieth day and never done; the next quotation is about what is left."""
     left_half_done(works, days=22)
     people, page = People(client), f"/projects/{works.code}/procurement"
-    said = people.get(page)
-    assert "签过合同，后来换下" in said
-    assert "异议成立" not in said
-    assert "1个没有做完就换了单位" in said
-    assert "100%按时" not in said
+    page_text = people.get(page)
+    assert "签过合同，后来换下" in page_text
+    assert "异议成立" not in page_text
+    assert "1个没有做完就换了单位" in page_text
+    assert "100%按时" not in page_text
     with begin_write() as now:
         rest = ("余下工作", now + timedelta(days=1), now)
         procurement_actions.reinvite(works.as_("officer"), works.project, *rest)
     works.quoted(contractor1=11_210)
-    said = people.get(page)
-    assert "项目还有¥11,800.00" in said
-    assert ">−5%<" in said
+    page_text = people.get(page)
+    assert "项目还有¥11,800.00" in page_text
+    assert ">−5%<" in page_text
 
 
 def test_a_firm_that_is_gone_does_not_keep_its_project_from_ending(works: Works) -> None:
@@ -279,11 +279,11 @@ def test_who_is_asked_again_after_a_return_has_time_again(works: Works) -> None:
     """A request that goes back to a replaced firm leaves it as much time as it had."""
     replaced(works)
     with begin_write() as now:
-        firm = works.as_("contractor2")
+        contractor = works.as_("contractor2")
         first = queries.milestone_of(queries.contracts(works.project.id)[0].id, 1)
-        _ask(works, firm, first, Money.yuan(3_000), now)
+        _ask(works, contractor, first, Money.yuan(3_000), now)
     with begin_write() as now:
-        _ask(works, firm, None, Money.yuan(1_200), now)
+        _ask(works, contractor, None, Money.yuan(1_200), now)
     assert not _asks(works)
     with begin_write() as now:
         payment_actions.return_payment(
@@ -323,8 +323,10 @@ def test_a_reversal_waits_on_the_desk_of_whoever_may_confirm_it(works: Works, cl
     """One finance officer says that money came back: nobody else in finance, so it is an officer's turn."""
     works.to_execution().paid("advance", 4_000)
     with begin_write() as now:
-        one = queries.payment(works.project.id, 1)
-        reversal_actions.propose_reversal(works.as_("finance"), works.project, one, "bank", "账号不符", now)
+        payment = queries.payment(works.project.id, 1)
+        reversal_actions.propose_reversal(
+            works.as_("finance"), works.project, payment, "bank", "账号不符", now
+        )
     people, line = People(client), "确认第1号付款已经冲回"
     assert line not in people.as_("finance").get("/desk")
     page = people.as_("officer").get("/desk")
@@ -380,6 +382,6 @@ def test_a_mistake_is_asked_for_again_only_until_the_project_ends(
 
 def test_firms_are_told_when_they_can_ask(works: Works) -> None:
     works.to_execution().verified(1)
-    letters = told(works, "contractor1")
-    assert '可以请预付款%(amount)s。 {"amount":{"money":400000}' in letters
-    assert '可以请款%(amount)s。 {"amount":{"money":300000},"milestone":"第1步"' in letters
+    notifications = told(works, "contractor1")
+    assert '可以请预付款%(amount)s。 {"amount":{"money":400000}' in notifications
+    assert '可以请款%(amount)s。 {"amount":{"money":300000},"milestone":"第1步"' in notifications

@@ -42,14 +42,14 @@ STEPS = {
 
 
 def holders(works: Works, role: str) -> list[str]:
-    held = [one.person_id for one in people.holders(works.project.path, works.now, (role,))]
+    held = [holder.person_id for holder in people.holders(works.project.path, works.now, (role,))]
     return list(db.session.scalars(db.select(Account.login).where(Account.person_id.in_(held))))
 
 
 def is_asked(works: Works, login: str, what: str) -> tuple[bool, bool]:
-    on_desk = any(row.what == what for row in desk_queries.waiting_for(works.as_(login)))
+    has_task = any(row.what == what for row in desk_queries.waiting_for(works.as_(login)))
     links = ProjectPages(works).opens(login).html.split("<a ")
-    return on_desk, any(STEPS[what][-1] in one.partition("</a>")[0] for one in links)
+    return has_task, any(STEPS[what][-1] in link.partition("</a>")[0] for link in links)
 
 
 @pytest.mark.each_database

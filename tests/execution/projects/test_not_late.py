@@ -28,7 +28,7 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 def waited(works: Works, what: str) -> Wait:
     works.pass_days(0)
-    (wait,) = (one for one in queries.waits(works.project.id) if one.what == what)
+    (wait,) = (candidate for candidate in queries.waits(works.project.id) if candidate.what == what)
     return wait
 
 
@@ -183,9 +183,9 @@ def test_the_time_to_terminate_runs_again_once_a_reversal_is_decided(works: Work
         )
     assert waited(works, "terminate_officer").due_at is None
     with begin_write() as now:
-        known = works.as_("officer"), works.project, queries.payment(works.project.id, 1)
+        args = works.as_("officer"), works.project, queries.payment(works.project.id, 1)
         if came_back:
-            reversal_actions.confirm_reversal(*known, now)
+            reversal_actions.confirm_reversal(*args, now)
         else:
-            reversal_actions.decline_reversal(*known, "没有到账", now)
+            reversal_actions.decline_reversal(*args, "没有到账", now)
     assert waited(works, "terminate_officer").due_at > works.now

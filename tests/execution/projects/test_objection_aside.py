@@ -27,10 +27,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integr
 
 def acts_on_it(works: Works, login: str) -> None:
     with begin_write() as now:
-        said = impression_actions.say_impression(
+        impression = impression_actions.say_impression(
             works.as_("resident10"), works.project, "不亮", True, None, now
         )
-        impression_actions.answer_impression(works.as_(login), works.project, said, "本周装灯", now)
+        impression_actions.answer_impression(works.as_(login), works.project, impression, "本周装灯", now)
 
 
 @pytest.mark.parametrize(("since", "about"), [(tied, ""), (acts_on_it, ""), (acts_on_it, "procedure")])
@@ -95,7 +95,7 @@ def test_whose_term_is_renewed_keeps_it(works: Works) -> None:
 
 def test_a_tick_asks_about_a_few_handlers_until_it_has_asked_about_all(works: Works) -> None:
     visits = Objecting(works.to_execution().verified(1, 2).accepted())
-    (job,) = [one for one in scheduler.jobs() if one.name == "objection.escalate"]
+    (job,) = [candidate for candidate in scheduler.jobs() if candidate.name == "objection.escalate"]
     for n in range(11, 18):
         visits.objects(f"resident{n}", newest(works.project, "E3"), works.code)
     for n in range(11, 18):
@@ -103,12 +103,12 @@ def test_a_tick_asks_about_a_few_handlers_until_it_has_asked_about_all(works: Wo
     works.pass_days(0)
     sql("UPDATE objection SET handler_id = person_id")  # as many handlers as objections
     acts_on_it(works, "officer2")
-    asked = []
+    query_counts = []
     for _ in range(5):
         with counted() as statements:
             assert unwrap(scheduler.due_of)(job, works.now) == []
-        asked.append(sum("RECURSIVE" in one for one in statements))
-    assert (asked, len(statements)) == ([3, 3, 1, 0, 0], 1)
+        query_counts.append(sum("RECURSIVE" in statement for statement in statements))
+    assert (query_counts, len(statements)) == ([3, 3, 1, 0, 0], 1)
 
 
 def test_who_lives_with_the_author_is_not_given_it(works: Works) -> None:
@@ -125,12 +125,12 @@ def test_nor_is_a_member_of_the_panel(works: Works) -> None:
         leaves(works.founded, login, role)
     at = visits.objects("resident10", newest(works.project, "E3"), works.code)
     works.pass_days(2)
-    made = objections.find(at.rpartition("/")[2]).objection
+    objection = objections.find(at.rpartition("/")[2]).objection
     for login in ("worker1", "affairs"):
         with begin_write() as now:
-            lots.enter_number(works.as_(login), objections.lots(made)[0], "582", now)
+            lots.enter_number(works.as_(login), objections.lots(objection)[0], "582", now)
     logins = select(Account.login).where(
-        Account.person_id.in_([one.person_id for one in objections.panel(made)])
+        Account.person_id.in_([member.person_id for member in objections.panel(objection)])
     )
     first, *others = db.session.scalars(logins).all()
     home = with_households([works.as_(first).id])  # a tie is a household's, and two may be drawn from one

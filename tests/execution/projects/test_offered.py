@@ -102,12 +102,12 @@ def test_the_author_is_not_asked_to_quote(works: Works, pages: ProjectPages) -> 
 
 def test_nor_awarded_once_they_speak_for_a_firm_that_quoted(works: Works) -> None:
     holds(works.born().registered().procuring().quoted(), "resident01", "contractor")
-    one = firm(works, 1)
+    contractor = firm(works, 1)
     with begin_write() as now:
-        change = speaker_actions.propose(works.as_("officer"), one, "resident01", "有书面委托", now)
-        speaker_actions.confirm(works.as_("finance"), one, change.id, now)
+        change = speaker_actions.propose(works.as_("officer"), contractor, "resident01", "有书面委托", now)
+        speaker_actions.confirm(works.as_("finance"), contractor, change.id, now)
     with pytest.raises(Refused, match="own_proposal"), begin_write() as now:
-        award_actions.award(works.as_("officer"), works.project, one.id, "报价合理", now)
+        award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
 
 
 def test_a_firm_without_a_contract_is_not_asked_for_its_side(works: Works, pages: ProjectPages) -> None:
@@ -120,14 +120,14 @@ def test_a_worker_is_not_asked_to_answer_the_fault_they_named(works: Works) -> N
     holds(works.to_execution().verified(1, 2).asked_to_accept(), "resident10", "worker")
     with begin_write() as now:
         impression_actions.say_impression(works.as_("resident10"), works.project, "夜里不亮", True, None, now)
-    for login, desk in (("resident10", []), ("worker1", ["answer_impression"])):
-        assert [row.what for row in desk_queries.waiting_for(works.as_(login))] == desk
+    for login, expected_tasks in (("resident10", []), ("worker1", ["answer_impression"])):
+        assert [row.what for row in desk_queries.waiting_for(works.as_(login))] == expected_tasks
 
 
 @pytest.mark.each_database
 def test_an_officer_is_not_asked_to_confirm_their_own_variation(works: Works, pages: ProjectPages) -> None:
-    one = queries.milestone(works.to_execution().project.id, 2)
-    pages.press("officer", "/vary", milestone=one.id, direction="more", amount="100", reason="现场变化")
+    milestone = queries.milestone(works.to_execution().project.id, 2)
+    pages.press("officer", "/vary", milestone=milestone.id, direction="more", amount="100", reason="现场变化")
     for login, asked in (("officer", False), ("officer2", True)):
         assert ("vary_officer" in [row.what for row in desk_queries.waiting_for(works.as_(login))]) is asked
         assert bool(offered(pages, login, "", "/variation")) is asked

@@ -29,8 +29,8 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 def owns(works: Works, login: str) -> Works:
     """The first firm says that somebody holds a part of it."""
     with begin_write() as now:
-        said = works.firm(1, holders=(people.secret(works.as_(login).id, "name"),))
-        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+        details = works.firm(1, holders=(people.secret(works.as_(login).id, "name"),))
+        firm_actions.register_contractor(works.as_("contractor1"), details, now)
     return works
 
 
@@ -46,12 +46,12 @@ def test_its_account_is_confirmed_by_another(works: Works, tie) -> None:
         details = Details(NUMBERS[1], "建设银行深圳青禾支行")
         account = account_actions.enter_account(works.as_("contractor1"), name(1), details, now)
     with refused("tied_to_firm"), begin_write() as now:
-        firm = bank_queries.served(credit(1), works.as_("finance"))
-        account_actions.confirm_account(works.as_("finance"), firm, account, NUMBERS[1], "0000-1", now)
+        contractor = bank_queries.served(credit(1), works.as_("finance"))
+        account_actions.confirm_account(works.as_("finance"), contractor, account, NUMBERS[1], "0000-1", now)
     visits, at = Visits(works.app, works.clock), f"/contractors/{credit(1)}/account"
     assert "请管理员再登记一位" in visits.sees("finance", at, 403)
     if tie is tied:
-        assert [one["waits"] for one in desk_lines(works.as_("finance"), works.now, "回拨电话")] == [True]
+        assert [task["waits"] for task in desk_lines(works.as_("finance"), works.now, "回拨电话")] == [True]
     takes_office(works.founded, "officer2", "finance", "FT-LH")
     assert "没有等待核实的变更" in visits.presses("officer2", at, "/account", heard=NUMBERS[1]).text
 
@@ -199,8 +199,8 @@ def test_where_nobody_may_confirm_its_speaker_another_is_asked_for(
     if not alone:
         takes_office(works.founded, "worker2", "finance", "FT")
     with begin_write() as now:
-        firm = queries.contractor(credit(1))
-        speaker_actions.propose(works.as_("officer"), firm, "resident10", "原经办人离职", now)
+        contractor = queries.contractor(credit(1))
+        speaker_actions.propose(works.as_("officer"), contractor, "resident10", "原经办人离职", now)
     assert ["再登记一位" in pages.letters(who) for who in ("admin", "officer")] == [alone, alone]
 
 

@@ -32,10 +32,10 @@ DRAWING = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer <<>>\n%%EOF\n"
 
 
 def bill() -> bytes:
-    book, made = openpyxl.Workbook(), io.BytesIO()
+    book, buffer = openpyxl.Workbook(), io.BytesIO()
     book.active.append(["座椅", "张", 4])
-    book.save(made)
-    return made.getvalue()
+    book.save(buffer)
+    return buffer.getvalue()
 
 
 def invitation(works: Works, **files: bytes) -> dict[str, Any]:
@@ -54,14 +54,14 @@ def test_everybody_downloads_what_firms_quote_by(works: Works, client: Client) -
     officer.post(f"{base}/procure", **invitation(works, drawing=DRAWING, bill=table))
 
     papers = procurement_queries.papers_of(queries.procurement(works.project.id))
-    assert [one.what for one in papers] == ["drawing", "bill"]
+    assert [paper.what for paper in papers] == ["drawing", "bill"]
     visitor = officer.nobody()
     visitor.get(f"{base}/procurement")
     with counted() as asked:
         page = visitor.get(f"{base}/procurement")
     assert len(asked) <= 8
-    got = [client.get(f"/files/{one.file.token}/document") for one in papers]
-    assert [one.get_data() for one in got] == [DRAWING, table]
+    got = [client.get(f"/files/{paper.file.token}/document") for paper in papers]
+    assert [response.get_data() for response in got] == [DRAWING, table]
     assert "document.xlsx" in got[1].headers["Content-Disposition"]
     assert page.count("/document") == 2
     assert "工程量清单" in visitor.as_("contractor1").get(f"{base}/quote")
@@ -81,4 +81,4 @@ def test_papers_hold_on_for_the_next_invitation(works: Works, client: Client) ->
         opens = max(procurement_actions.earliest(works.project, now), now + timedelta(days=1))
         procurement_actions.reinvite(works.as_("officer"), works.project, "再邀请", opens, now)
     papers = procurement_queries.papers_of(queries.procurement(works.project.id))
-    assert [one.what for one in papers] == ["drawing", "bill"]
+    assert [paper.what for paper in papers] == ["drawing", "bill"]

@@ -57,8 +57,8 @@ def test_days_of_standing_still_are_added_to_every_date(works: Works) -> None:
 
 def test_a_suspension_past_its_end_is_public(works: Works) -> None:
     suspended(works.to_execution(), 5).pass_days(7)
-    (told,) = overdue(works)
-    assert "恢复实施" in told
+    (facts,) = overdue(works)
+    assert "恢复实施" in facts
     with pytest.raises(Refused, match="resumes_too_soon"):
         suspended(works, 0)
 
@@ -67,11 +67,13 @@ def test_a_suspension_past_its_end_is_public(works: Works) -> None:
 def test_a_variation_nobody_decides_is_public(works: Works, scope: bool, holder: str) -> None:
     works.to_execution()
     with begin_write() as now:
-        one = queries.milestone(works.project.id, 2)
-        words = (Money.yuan(100), 0, scope, "多一把椅子")
-        variation_actions.propose_variation(works.as_("worker1"), works.project, one, *words, now)
+        milestone = queries.milestone(works.project.id, 2)
+        variation_args = (Money.yuan(100), 0, scope, "多一把椅子")
+        variation_actions.propose_variation(
+            works.as_("worker1"), works.project, milestone, *variation_args, now
+        )
     works.pass_days(25)
-    assert any(holder in told and "变更" in told for told in overdue(works))
+    assert any(holder in facts and "变更" in facts for facts in overdue(works))
 
 
 @pytest.mark.parametrize(("worked", "said"), [(5, "没有逾期"), (70, "逾期10天")])

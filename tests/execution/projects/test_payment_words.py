@@ -22,9 +22,9 @@ def test_only_a_contract_that_was_carried_out_is_paid_in_full(works: Works, page
 
 def test_the_firm_is_told_the_sum_that_it_gets(works: Works, pages: ProjectPages) -> None:
     works.to_execution().paid("advance", 4_000).verified(1).paid("milestone", 3_000, 1)
-    letters = pages.letters("contractor1")
-    assert "第1号已拨付¥4,000.00。" in letters
-    assert "第2号已拨付¥2,910.00，另有质保金¥90.00暂扣。" in letters
+    notifications = pages.letters("contractor1")
+    assert "第1号已拨付¥4,000.00。" in notifications
+    assert "第2号已拨付¥2,910.00，另有质保金¥90.00暂扣。" in notifications
 
 
 @pytest.mark.parametrize("cause", ["bank", "mistake"])
@@ -34,7 +34,9 @@ def test_a_reversal_tells_everybody_the_sum_that_came_back(
     works.to_execution().verified(1).paid("milestone", 3_000, 1)
     pages.press("finance", "/payments/1/reverse", cause=cause, reason="已经退回")
     pages.press("officer", "/payments/1/reverse/confirm")
-    entry = next(one for one in log.entries_of(works.project.ref) if one.kind == "money.reverse")
-    told = next(part.body or b"" for part in log.parts(entry) if part.name == "text").decode()
-    assert "付款¥2,910.00" in told
-    assert "质保金¥90.00" in told
+    entry = next(
+        candidate for candidate in log.entries_of(works.project.ref) if candidate.kind == "money.reverse"
+    )
+    text = next(part.body or b"" for part in log.parts(entry) if part.name == "text").decode()
+    assert "付款¥2,910.00" in text
+    assert "质保金¥90.00" in text

@@ -35,10 +35,10 @@ from support.statements import counted
 pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 
-def refused(code: str, do: Callable[[Any], Any]) -> str:
-    """`do(now)` inside an act is refused with `code`; what was said."""
+def refused(code: str, action: Callable[[Any], Any]) -> str:
+    """`action(now)` inside an act is refused with `code`; what was said."""
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
     return str(caught.value.facts.get("conditions", ""))
 
@@ -54,7 +54,7 @@ def unmet(works: Works, number: int, login: str = "finance") -> list[str]:
     """What the payment's page says is missing."""
     request = queries.payment(works.project.id, number)
     conditions = payment_conditions.to_release(works.project, request, works.as_(login), works.now)
-    return [payment_conditions.shown(one) for one in payment_rules.unmet(conditions)]
+    return [payment_conditions.shown(condition) for condition in payment_rules.unmet(conditions)]
 
 
 def verified(works: Works, number: int, login: str = "worker1") -> None:
@@ -108,8 +108,8 @@ def test_who_had_a_hand_in_it_cannot_pay(works: Works) -> None:
 def test_who_is_tied_to_the_firm_cannot_pay_it(works: Works) -> None:
     works.born().registered()
     with begin_write() as now:
-        firm = works.firm(1, holders=(works.as_("finance").name,))
-        firm_actions.register_contractor(works.as_("contractor1"), firm, now)
+        details = works.firm(1, holders=(works.as_("finance").name,))
+        firm_actions.register_contractor(works.as_("contractor1"), details, now)
     works.procuring().quoted().awarded().contracted().executing()
     number = works.requested("advance", 4_000)
     verified(works, number)
@@ -124,14 +124,14 @@ def test_who_gives_out_passwords_is_nobody_s_third_hand(works: Works) -> None:
     with begin_write() as now:
         account = require_found(residents.account("finance"), NO_ACCOUNT)
         people_actions.reset_password(works.as_("admin"), works.founded.place(), account, "x", now)
-    told = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc()).limit(1)).one()
-    assert told.kind == "people.password_reset"
-    assert works.as_("finance").name in told.sentence_facts
+    log_entry = db.session.scalars(select(LogEntry).order_by(LogEntry.index.desc()).limit(1)).one()
+    assert log_entry.kind == "people.password_reset"
+    assert works.as_("finance").name in log_entry.sentence_facts
     refused("not_yet_theirs", lambda now: released(works, now, number))
     with begin_write() as now:
-        there, today = works.founded.community, works.today()
+        place_id, today = works.founded.community, works.today()
         people_actions.add_role_holding(
-            works.as_("admin"), there, works.as_("admin").id, "finance", today, None, now
+            works.as_("admin"), place_id, works.as_("admin").id, "finance", today, None, now
         )
     refused("gives_accounts", lambda now: released(works, now, number, "admin"))
     works.pass_days(7)
@@ -144,15 +144,15 @@ def test_what_was_checked_goes_back_by_finance_alone(works: Works) -> None:
     number = works.requested("advance", 4_000)
     verified(works, number)
 
-    def back(login: str) -> Callable[[Any], None]:
-        one = queries.payment(works.project.id, number)
+    def return_request_as(login: str) -> Callable[[Any], None]:
+        request = queries.payment(works.project.id, number)
         return lambda now: payment_actions.return_payment(
-            works.as_(login), works.project, one, "金额不对", now
+            works.as_(login), works.project, request, "金额不对", now
         )
 
-    refused("with_finance", back("worker1"))
+    refused("with_finance", return_request_as("worker1"))
     with begin_write() as now:
-        back("finance")(now)
+        return_request_as("finance")(now)
     assert queries.payment(works.project.id, number).state == "returned"
 
 
@@ -167,11 +167,14 @@ def test_the_form_asks_once_for_the_open_variation(works: Works, pages: ProjectP
     works.to_execution().verified(1)
     pages.vary(-500)
     works.verified(2)
-    with counted() as asked_:
+    with counted() as statements:
         form = pages.read("contractor1", "/payments/new")
     assert "节点“第1步”，还可请¥3,000.00" in form
     assert "节点“第2步”，还可请¥6,500.00" in form
-    assert sum("FROM variation" in one and "variation.state IN" in one for one in asked_) == 1
+    assert (
+        sum("FROM variation" in statement and "variation.state IN" in statement for statement in statements)
+        == 1
+    )
 
 
 def test_the_retention_waits_for_its_day_and_for_open_findings(works: Works) -> None:
@@ -304,9 +307,9 @@ def test_a_payment_that_is_reversed_is_not_said_to_be_unpaid(works: Works) -> No
     proposed(works.to_execution().paid("advance", 4_000), 1)
     with begin_write() as now:
         confirm(works, now, 1)
-    with pytest.raises(Refused, match="not_released") as said:
+    with pytest.raises(Refused, match="not_released") as error:
         proposed(works, 1)
-    assert "已经冲回" in said.value.refusal.why
+    assert "已经冲回" in error.value.refusal.why
 
 
 def test_what_did_not_come_back_stands(works: Works) -> None:

@@ -40,22 +40,24 @@ pytestmark = pytest.mark.founded
 LARGE = Money.yuan(60_000)
 
 
-def refused(code: str, do: Callable[[Any], Any]) -> None:
-    """`do(now)` inside an act is refused with `code`."""
+def refused(code: str, action: Callable[[Any], Any]) -> None:
+    """`action(now)` inside an act is refused with `code`."""
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
 def quotes(works: Works, login: str, yuan: int, text: str = "含安装") -> Any:
     with begin_write() as now:
-        made = procurement_actions.quote(works.as_(login), works.project, Money.yuan(yuan), 30, text, now)
-        return made.receipt
+        quotation = procurement_actions.quote(
+            works.as_(login), works.project, Money.yuan(yuan), 30, text, now
+        )
+        return quotation.receipt
 
 
-def stands(told: str, found: str) -> bool:
+def stands(value: str, text: str) -> bool:
     """A number counts as a whole: a long fingerprint may hold any digits."""
-    return re.search(rf"(?<!\d){told}(?!\d)", found) is not None
+    return re.search(rf"(?<!\d){value}(?!\d)", text) is not None
 
 
 def everything() -> str:
@@ -65,9 +67,9 @@ def everything() -> str:
 
 
 def firm_id(works: Works, login: str) -> int:
-    firm = queries.contractor_of(works.as_(login).id)
-    assert firm is not None
-    return firm.id
+    contractor = queries.contractor_of(works.as_(login).id)
+    assert contractor is not None
+    return contractor.id
 
 
 # -- sealed -------------------------------------------------------------------------------------------
@@ -77,12 +79,12 @@ def test_who_reads_the_database_before_the_opening_learns_no_amount(works: Works
     works.born().registered().procuring()
     short = quotes(works, "contractor1", 13_579, "独家秘方")
     quotes(works, "contractor2", 15_999, "含材料、人工、运输和两年质保。" * 40)
-    found = everything()
-    for told in ("1357900", "13579", "1599900", "独家秘方", "两年质保"):
-        assert not stands(told, found), told
+    dump = everything()
+    for secret in ("1357900", "13579", "1599900", "独家秘方", "两年质保"):
+        assert not stands(secret, dump), secret
     lengths = {len(q.sealed or b"") for q, _ in procurement_queries.sealed(_invitation(works).id)}
     assert len(lengths) == 1
-    assert short in found
+    assert short in dump
 
 
 def _invitation(works: Works) -> Any:
@@ -115,8 +117,8 @@ def test_a_receipt_says_that_what_was_opened_is_what_was_quoted(works: Works) ->
     works.opened()
     ((quotation, _),) = queries.quotations(_invitation(works).id)
     assert (quotation.amount, quotation.days, quotation.text) == (Money.yuan(15_000), 30, "含安装")
-    said = Quoted(works.code, 1, credit(1), 1_500_000, 30, "含安装", str(quotation.salt))
-    assert said.receipt() == quotation.receipt == second
+    quoted = Quoted(works.code, 1, credit(1), 1_500_000, 30, "含安装", str(quotation.salt))
+    assert quoted.receipt() == quotation.receipt == second
 
 
 def test_a_firm_takes_its_own_back_until_the_opening(works: Works) -> None:
@@ -130,7 +132,9 @@ def test_a_firm_takes_its_own_back_until_the_opening(works: Works) -> None:
         lambda now: procurement_actions.withdraw_quotation(works.as_("contractor1"), works.project, now),
     )
     works.opened()
-    assert [firm.credit_code for _, firm in queries.quotations(_invitation(works).id)] == [credit(2)]
+    assert [contractor.credit_code for _, contractor in queries.quotations(_invitation(works).id)] == [
+        credit(2)
+    ]
 
 
 def test_if_one_cannot_be_read_none_is_and_firms_are_invited_anew(works: Works) -> None:
@@ -143,10 +147,10 @@ def test_if_one_cannot_be_read_none_is_and_firms_are_invited_anew(works: Works) 
     works.opened()
     assert queries.quotations(_invitation(works).id) == []
     assert not stands("5000200", everything())
-    officer, firm = works.as_("officer"), firm_id(works, "contractor2")
+    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor2")
     refused(
         "invitation_void",
-        lambda now: procurement_award_actions.award(officer, works.project, firm, "", now),
+        lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "", now),
     )
     with begin_write() as now:
         again = procurement_actions.reinvite(officer, works.project, "重新邀请", now + timedelta(days=7), now)
@@ -172,16 +176,16 @@ def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(wo
     works.clock.forward(timedelta(days=1) - timedelta(milliseconds=1))
     contractor, worker, code = works.as_("contractor1"), works.as_("worker1"), works.code
     db.session.rollback()
-    ended: dict[str, str] = {}
+    outcomes: dict[str, str] = {}
 
     def press(name: str, do: Callable[[Any, Any], Any]) -> None:
         with works.app.app_context():
             try:
                 with begin_write() as now:
                     do(queries.project(code), now)
-                ended[name] = "done"
-            except Refused as said:
-                ended[name] = said.refusal.code
+                outcomes[name] = "done"
+            except Refused as error:
+                outcomes[name] = error.refusal.code
 
     def replaces(project: Any, now: Any) -> None:
         procurement_actions.quote(contractor, project, Money.yuan(15_000), 20, "", now)
@@ -194,13 +198,13 @@ def test_replacing_a_quotation_at_the_hour_of_opening_is_in_or_out_never_half(wo
             args=("open", lambda p, now: procurement_opening_actions.open_quotations(worker, p, now)),
         ),
     ]
-    for one in both:
-        one.start()
-    for one in both:
-        one.join()
-    assert ended["quote"] == "done"
-    assert ended["open"] in ("done", "not_yet_open")
-    if ended["open"] == "not_yet_open":
+    for thread in both:
+        thread.start()
+    for thread in both:
+        thread.join()
+    assert outcomes["quote"] == "done"
+    assert outcomes["open"] in ("done", "not_yet_open")
+    if outcomes["open"] == "not_yet_open":
         with begin_write() as now:
             procurement_opening_actions.open_quotations(worker, works.project, now)
     ((quotation, _),) = queries.quotations(_invitation(works).id)
@@ -220,10 +224,10 @@ def test_money_that_came_later_does_not_go_to_the_one_firm_that_was_asked(works:
             works.as_("finance"), works.project.subject, 1, Money.yuan(9_000), "回单", now
         )
     works.quoted(contractor1=52_000)
-    officer, firm = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
     refused(
         "asked_alone",
-        lambda now: procurement_award_actions.award(officer, works.project, firm, "只有一家", now),
+        lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "只有一家", now),
     )
     with pytest.raises(Refused, match="too_short_to_quote"), begin_write() as now:  # now everybody is asked
         procurement_actions.reinvite(officer, works.project, "再邀请", now + timedelta(hours=1), now)
@@ -232,7 +236,7 @@ def test_money_that_came_later_does_not_go_to_the_one_firm_that_was_asked(works:
 @pytest.mark.parametrize("asked_alone", [1, 2])
 def test_the_first_invitation_to_several_is_a_first_one(works: Works, asked_alone: int) -> None:
     works.born(Money.yuan(49_000)).registered().procuring().opened()
-    officer, firm = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
 
     def invite() -> Works:
         with begin_write() as now:
@@ -248,10 +252,10 @@ def test_the_first_invitation_to_several_is_a_first_one(works: Works, asked_alon
         pledge_actions.contribute(works.as_("finance"), works.project.subject, 1, more, "回单", now)
     invite().quoted(contractor1=52_000)
     with pytest.raises(Refused, match="too_few"), begin_write() as now:
-        procurement_award_actions.award(officer, works.project, firm, "只有一家", now)
+        procurement_award_actions.award(officer, works.project, bidder_id, "只有一家", now)
     invite().quoted(contractor1=52_000)
     with begin_write() as now:
-        procurement_award_actions.award(officer, works.project, firm, "两次都只有一家", now)
+        procurement_award_actions.award(officer, works.project, bidder_id, "两次都只有一家", now)
 
 
 def test_firms_of_one_address_are_one_quotation_and_hide_it_in_vain(works: Works) -> None:
@@ -262,10 +266,10 @@ def test_firms_of_one_address_are_one_quotation_and_hide_it_in_vain(works: Works
     with begin_write() as now:
         firm_actions.register_contractor(works.as_("contractor2"), works.firm(2), now)
     works.quoted(contractor1=50_000, contractor2=51_000, contractor3=52_000)
-    officer, firm = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
     refused(
         "too_few_independent",
-        lambda now: procurement_award_actions.award(officer, works.project, firm, "最低", now),
+        lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "最低", now),
     )
 
 
@@ -277,10 +281,10 @@ def test_a_firm_is_not_awarded_by_who_is_tied_to_it(works: Works) -> None:
             works.as_("contractor1"), works.firm(1, holders=(officer.name,)), now
         )
     works.procuring().quoted(contractor1=16_000, contractor2=17_000)
-    firm = firm_id(works, "contractor1")
-    refused("tied", lambda now: procurement_award_actions.award(officer, works.project, firm, "低", now))
+    bidder_id = firm_id(works, "contractor1")
+    refused("tied", lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "低", now))
     with begin_write() as now:
-        procurement_award_actions.award(works.as_("officer2"), works.project, firm, "低", now)
+        procurement_award_actions.award(works.as_("officer2"), works.project, bidder_id, "低", now)
 
 
 def test_a_members_declared_firm_and_kin_are_told_with_the_award(works: Works, client: Client) -> None:
@@ -305,8 +309,8 @@ def test_a_members_declared_firm_and_kin_are_told_with_the_award(works: Works, c
 def rescoped(works: Works, yuan: int, *, scope: bool) -> None:
     """Proposed, carried by the council, confirmed, on notice, over."""
     with begin_write() as now:
-        words = (Money.yuan(yuan), scope, "三张椅子加固地基")
-        procurement_rescope_actions.rescope(works.as_("worker1"), works.project, *words, now)
+        rescope_args = (Money.yuan(yuan), scope, "三张椅子加固地基")
+        procurement_rescope_actions.rescope(works.as_("worker1"), works.project, *rescope_args, now)
     with begin_write() as now:
         cycle_hooks.apply_motion_decision(
             "project.vary", works.project.id, "carry", works.as_("moderator"), now
@@ -318,9 +322,10 @@ def rescoped(works: Works, yuan: int, *, scope: bool) -> None:
 
 def test_too_dear_for_what_was_approved_the_council_adds_money(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=19_000)
-    officer, firm = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
     refused(
-        "too_dear", lambda now: procurement_award_actions.award(officer, works.project, firm, "唯一", now)
+        "too_dear",
+        lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "唯一", now),
     )
     refused(
         "over_cap",
@@ -339,9 +344,10 @@ def test_too_dear_for_what_was_approved_the_council_adds_money(works: Works) -> 
 def test_other_content_voids_what_was_quoted_and_begins_anew(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=19_000)
     rescoped(works, 0, scope=True)
-    officer, firm = works.as_("officer"), firm_id(works, "contractor1")
+    officer, bidder_id = works.as_("officer"), firm_id(works, "contractor1")
     refused(
-        "invitation_void", lambda now: procurement_award_actions.award(officer, works.project, firm, "", now)
+        "invitation_void",
+        lambda now: procurement_award_actions.award(officer, works.project, bidder_id, "", now),
     )
     with begin_write() as now:
         again = procurement_actions.reinvite(officer, works.project, "三张", now + timedelta(days=1), now)
@@ -366,9 +372,9 @@ def test_a_supplier_from_elsewhere_complains_and_the_award_falls(works: Works, c
     signed_in("contractor2")
     form = f"/notices/{works.code}-E1/object"
     assert form in client.get(base).get_data(as_text=True)
-    made = client.post(form, data={"about": works.code, "text": "中选单位没有安装资质。"})
-    assert made.status_code == 303
-    objection = made.headers["Location"]
+    response = client.post(form, data={"about": works.code, "text": "中选单位没有安装资质。"})
+    assert response.status_code == 303
+    objection = response.headers["Location"]
     signed_in("officer2")
     assert client.post(f"{objection}/acknowledge").status_code == 303
     decided = client.post(f"{objection}/decide", data={"outcome": "substance", "answer": "核实无资质。"})

@@ -43,15 +43,17 @@ def test_a_firm_registers_quotes_replaces_and_withdraws(works: Works, client: Cl
     works.born().procuring()
     base = f"/projects/{works.code}"
     sign_in(client, "contractor1")
-    firm = {
+    registration = {
         "name": "青禾安居",
         "owner": "罗建平",
         "address": "青禾路 3 号",
         "phone": "0000-3",
         "holders": "罗建平\n孟晓棠",
     }
-    assert "最后一位是校验码" in post(client, "/contractor", 422, credit_code="91440300DEM0000015", **firm)
-    post(client, "/contractor", credit_code=credit(1), **firm)
+    assert "最后一位是校验码" in post(
+        client, "/contractor", 422, credit_code="91440300DEM0000015", **registration
+    )
+    post(client, "/contractor", credit_code=credit(1), **registration)
     assert "孟晓棠" in page(client, "/contractor")
     assert "请填写这一项" in post(client, f"{base}/quote", 422, amount="9000")
     assert "手机号码" in post(client, f"{base}/quote", 422, amount="9000", days="20", text="找13800138000")
@@ -90,10 +92,10 @@ def test_a_quotation_is_read_once_more_and_shown_for_the_last_time_when_sealed(
     assert invitation is not None
     assert not procurement_queries.sealed(invitation.id)
 
-    kept = post(client, quote, 200, amount="16000", **typed, **{SEEN: ""})
-    [(sealed, _firm)] = procurement_queries.sealed(invitation.id)
-    assert sealed.receipt in kept
-    assert "壹万陆仟元整" in kept
+    receipt_page = post(client, quote, 200, amount="16000", **typed, **{SEEN: ""})
+    [(sealed, _contractor)] = procurement_queries.sealed(invitation.id)
+    assert sealed.receipt in receipt_page
+    assert "壹万陆仟元整" in receipt_page
     with client.session_transaction() as session:
         assert "16000" not in str(dict(session))
     for path in (quote, f"/projects/{works.code}", f"/projects/{works.code}/procurement"):
@@ -159,8 +161,8 @@ def test_a_contract_begins_filled_in_and_is_printed_before_it_is_signed(works: W
     assert 'value="6000.00"' in form  # a fifth in advance
     day = works.today().isoformat()
     typed = {"number": "HT-1", "amount": "30000", "signed_on": day, "starts_on": day, "ends_on": "2026-12-01"}
-    one = {"title": "全部完成", "weight": "100", "amount": "30000", "due_on": "2026-11-30"}
-    rows = {f"milestones-0-{name}": value for name, value in one.items()}
+    milestone_fields = {"title": "全部完成", "weight": "100", "amount": "30000", "due_on": "2026-11-30"}
+    rows = {f"milestones-0-{name}": value for name, value in milestone_fields.items()}
     printed = client.post(f"{base}/contract/text", data={**typed, **rows})
     assert printed.data.startswith(b"%PDF")
     assert "还没有填完整" in post(client, f"{base}/contract/text", 422, number="HT-1")
@@ -170,7 +172,7 @@ def test_a_contract_begins_filled_in_and_is_printed_before_it_is_signed(works: W
     post(client, f"{base}/contract", **typed, **rows | {"milestones-0-title": " 全部\u202e完成\x1b"})
     signed = queries.contract(works.project.id)
     assert signed is not None
-    assert [one.title for one in queries.milestones(signed.id)] == ["全部完成"]
+    assert [milestone.title for milestone in queries.milestones(signed.id)] == ["全部完成"]
     assert (signed.penalty, signed.penalty_most, signed.retention) == (5, 500, 300)
     assert "每迟一天扣合同金额的0.05%，最多扣5%" in page(client, f"{base}/plan")
 

@@ -23,9 +23,9 @@ def test_what_was_written_comes_back_when_the_project_has_gone_on(works: Works, 
     at = f"/projects/{works.to_execution().code}/replace"
     tab = visits.opens("officer", at)
     works.verified(1, 2).asked_to_accept()
-    said = visits.presses("officer", tab, "/replace", 409, reason=WRITTEN, fault="nobody")
-    assert "这一步现在不能办" in said.text
-    assert WRITTEN in said.html
+    page = visits.presses("officer", tab, "/replace", 409, reason=WRITTEN, fault="nobody")
+    assert "这一步现在不能办" in page.text
+    assert WRITTEN in page.html
     assert "没有保存" not in visits.sees("officer", at, 409)
 
 
@@ -39,9 +39,9 @@ def test_the_second_variation_comes_back_and_the_first_sent_again_leads_on(
     shown = visits.presses("worker1", first, "/vary", reason="现场变化", **typed)
     sent = next(form for form in shown.forms if SEEN in form.offered).values
     led = visits.sends("worker1", at, **sent)
-    said = visits.presses("worker2", second, "/vary", 409, reason=WRITTEN, **typed)
-    assert "已有一项变更正在办理" in said.text
-    assert WRITTEN in said.html
+    page = visits.presses("worker2", second, "/vary", 409, reason=WRITTEN, **typed)
+    assert "已有一项变更正在办理" in page.text
+    assert WRITTEN in page.html
     assert visits.sends("worker1", at, **sent) == led
 
 
@@ -57,9 +57,9 @@ def test_who_withdraws_too_late_is_not_told_that_the_quotation_never_came(
     works: Works, visits: Visits
 ) -> None:
     works.born().registered().procuring().quoted(contractor1=16_000)
-    said = visits.sends("contractor1", f"/projects/{works.code}/quote/withdraw", 409)
-    assert "不能再撤回" in said
-    assert "没有收下" not in said
+    page = visits.sends("contractor1", f"/projects/{works.code}/quote/withdraw", 409)
+    assert "不能再撤回" in page
+    assert "没有收下" not in page
 
 
 def test_an_unknown_firm_is_not_looked_for_in_a_project(works: Works, visits: Visits) -> None:

@@ -57,12 +57,12 @@ def test_a_second_replacement_leaves_the_first_firm_its_money(works: Works, page
 def paid(works: Works, pages: ProjectPages, **asked: str) -> None:
     """The first firm asks on its page; two others check and release."""
     pages.press("contractor1", "/payments/new", **asked)
-    for login, do in (
+    for login, action in (
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
         with begin_write() as now:
-            do(works.as_(login), works.project, queries.payments(works.project.id)[-1], now)
+            action(works.as_(login), works.project, queries.payments(works.project.id)[-1], now)
 
 
 def test_a_replaced_firm_that_wins_again_is_paid_under_both_contracts(
@@ -139,11 +139,11 @@ def test_no_payment_is_reversed_out_of_another_contracts_retention(works: Works,
     pages.next_firm("contractor1", 11_000)
     works.verified(1).accepted().paid("milestone", 11_000, 1, invoice="A2").settled().pass_days(400)
     paid(works, pages, what="retention@1", amount="90", number="")
-    said = {"cause": "mistake", "reason": "付错了"}
-    refusal = pages.press("finance", "/payments/1/reverse", 409, **said)
+    fields = {"cause": "mistake", "reason": "付错了"}
+    refusal = pages.press("finance", "/payments/1/reverse", 409, **fields)
     assert "质保金¥90.00已经退还" in refusal
     assert "从质保金付出的那一笔也回到账上的，请先冲回它" in refusal
-    pages.press("finance", "/payments/3/reverse", **said)
+    pages.press("finance", "/payments/3/reverse", **fields)
 
 
 def test_retention_that_an_earlier_release_let_be_overpaid_can_be_reversed(
@@ -156,10 +156,10 @@ def test_retention_that_an_earlier_release_let_be_overpaid_can_be_reversed(
     paid(works, pages, what="retention@1", amount="90", number="")
     with begin_write() as now:
         finance, first = works.as_("finance"), queries.payment(works.project.id, 1)
-        said = {"cause": "mistake", "reason": "付错了", "proposed_by": finance.id, "proposed_at": now}
-        db.session.add(made := Reversal(request_id=first.id, **said))
+        fields = {"cause": "mistake", "reason": "付错了", "proposed_by": finance.id, "proposed_at": now}
+        db.session.add(reversal := Reversal(request_id=first.id, **fields))
         db.session.flush()
-        made.decided_by, made.decided_at, made.confirmed = works.as_("officer").id, now, True
+        reversal.decided_by, reversal.decided_at, reversal.confirmed = works.as_("officer").id, now, True
         db.session.flush()
         apply_transition(first, PAYMENT, "reverse", by=finance, at=now)
     pages.press("finance", "/payments/4/reverse", cause="mistake", reason="多付了")
@@ -181,7 +181,7 @@ def test_finance_says_whose_advance_came_back(works: Works, pages: ProjectPages)
     assert ledger.total(works.project.id, "reclaim") == Money.yuan(2_000)
     page = visits.presses("finance", tab, "/reclaim", 409, contract=last.id)
     assert "¥4,000.00" in page.text
-    assert [(one.what, one.ref_id) for one in queries.waits(works.project.id)] == [("reclaim", first.id)]
+    assert [(wait.what, wait.ref_id) for wait in queries.waits(works.project.id)] == [("reclaim", first.id)]
     pages.press("finance", "/reclaim")
     assert ledger.total(works.project.id, "reclaim") == Money.yuan(6_000)
 
@@ -194,11 +194,11 @@ def test_a_replaced_firm_hears_that_its_contract_ended_and_not_the_project(
     if advanced:
         works.paid("advance", 4_000)
     works.replaced()
-    letters = pages.letters("contractor1")
-    assert "”已终止" not in letters
-    assert "换了承接单位" in letters
-    assert "请不要再做" in letters
-    assert ("没有挣得的预付款¥4,000.00" in letters) is advanced
+    notifications = pages.letters("contractor1")
+    assert "”已终止" not in notifications
+    assert "换了承接单位" in notifications
+    assert "请不要再做" in notifications
+    assert ("没有挣得的预付款¥4,000.00" in notifications) is advanced
 
 
 def test_open_data_knows_whose_advance_came_back_by_the_entrys_facts(
@@ -213,9 +213,12 @@ def test_open_data_knows_whose_advance_came_back_by_the_entrys_facts(
     pages.press("officer", "/terminate")
     pages.press("finance", "/reclaim", contract=queries.contracts(works.project.id)[1].id)
     pages.press("finance", "/reclaim")
-    back = producing.dataset(places.community("FT-LH"), 2026).of("money.reclaim")
-    assert [one.facts.get("contract") for one in back] == [2, 1]
-    assert "第几份合同" in Visits(works.app, works.clock).opens("", f"/disclosures/QH/{back[0].index}").text
+    repayments = producing.dataset(places.community("FT-LH"), 2026).of("money.reclaim")
+    assert [disclosure.facts.get("contract") for disclosure in repayments] == [2, 1]
+    assert (
+        "第几份合同"
+        in Visits(works.app, works.clock).opens("", f"/disclosures/QH/{repayments[0].index}").text
+    )
 
 
 @pytest.mark.parametrize(("done", "kind"), [((1,), "money.replace"), ((1, 2), "project.moved")])
@@ -223,9 +226,9 @@ def test_open_data_ends_a_replaced_firms_contract_once(
     works: Works, done: tuple[int, ...], kind: str
 ) -> None:
     works.to_execution(amount=14_000).paid("advance", 4_000).verified(*done).replaced()
-    (one,) = json.loads(producing.files("FT-LH", 2026)["ocds-records.json"])["records"]
-    assert [contract["status"] for contract in one["compiledRelease"]["contracts"]] == ["terminated"]
-    (ended,) = (release["id"] for release in one["releases"] if release["tag"] == ["contractTermination"])
+    (record,) = json.loads(producing.files("FT-LH", 2026)["ocds-records.json"])["records"]
+    assert [contract["status"] for contract in record["compiledRelease"]["contracts"]] == ["terminated"]
+    (ended,) = (release["id"] for release in record["releases"] if release["tag"] == ["contractTermination"])
     assert ended.endswith(producing.dataset(places.community("FT-LH"), 2026).of(kind)[-1].id)
 
 

@@ -25,13 +25,13 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 @pytest.mark.parametrize(("meanwhile", "told"), [("", "再办一次"), ("over", "不能补办"), ("key", "不能补办")])
 def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind, tmp_path, meanwhile, told):
     works.born().registered().procuring()
-    invitation, firm = queries.procurement(works.project.id), works.as_("contractor1")
+    invitation, contractor = queries.procurement(works.project.id), works.as_("contractor1")
     ballot.stamp(settings.database_url)
     outages.look(served=True)
     backup.back_up(works.app, tmp_path / "copy")
     works.clock.forward(timedelta(hours=1))
     with begin_write() as now:
-        actions.quote(firm, works.project, Money.yuan(16_000), 30, "含安装", now)
+        actions.quote(contractor, works.project, Money.yuan(16_000), 30, "含安装", now)
     if meanwhile == "over":
         works.clock.move_to(invitation.opens_at)
     if meanwhile == "key":
@@ -41,8 +41,10 @@ def test_the_invited_hear_what_is_lost(works, settings, databases, database_kind
     with app.app_context():
         try:
             backup.restore(app, tmp_path / "copy")
-            theirs = select(Letter.msgid).where(Letter.person_id == firm.id, Letter.msgid.contains("备份"))
-            assert [told in one for one in db.session.scalars(theirs)] == [True]
+            query = select(Letter.msgid).where(
+                Letter.person_id == contractor.id, Letter.msgid.contains("备份")
+            )
+            assert [told in msgid for msgid in db.session.scalars(query)] == [True]
         finally:
             db.session.remove()
             db.engine.dispose()

@@ -60,9 +60,9 @@ def test_the_firm_hears_what_became_of_its_variations_and_its_work(works: Works,
     form = people.as_("worker1").follow(base, "提出变更")
     people.send(form, direction="less", amount="100", reason="少一张")
     assert "合同金额1.59万元" in people.send(people.as_("officer").follow(base, "确认变更")).text
-    letters = people.as_("contractor1").get("/letters")
-    for told in ("“第1步”没有通过", "第1号变更没有生效", "第2号变更已经生效"):
-        assert told in letters
+    notifications = people.as_("contractor1").get("/letters")
+    for phrase in ("“第1步”没有通过", "第1号变更没有生效", "第2号变更已经生效"):
+        assert phrase in notifications
     assert ledger.reconcile() == []
 
 
@@ -81,9 +81,9 @@ def test_a_firm_hears_that_it_stays_and_that_the_project_ends(works: Works, clie
         council(works, outcome)
     assert "后来终止了，没有花钱" in people.send(people.as_("officer").follow(base, "确认终止")).text
     assert len(published("money.terminate")) == 1
-    letters = people.as_("contractor1").get("/letters")
-    for told in ("财务的理由：雨停就能做", "没有同意终止", "请不要再做"):
-        assert told in letters
+    notifications = people.as_("contractor1").get("/letters")
+    for phrase in ("财务的理由：雨停就能做", "没有同意终止", "请不要再做"):
+        assert phrase in notifications
 
 
 def test_an_advance_that_is_owed_back_is_not_called_work(works: Works, client: Client) -> None:

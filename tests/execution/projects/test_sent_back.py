@@ -49,10 +49,10 @@ def sent_back(works: Works, outcome: str = "substance") -> None:
 def all_holds(works: Works, folder: Path) -> None:
     works.pass_days(1)
     assert [found for check in (*checks.CHECKS, *ledger_checks.CHECKS) for found in check()] == []
-    year, said = folder / "year.zip", io.StringIO()
+    year, output = folder / "year.zip", io.StringIO()
     year.write_bytes(b"".join(bundle.make("FT-LH/2026")))
-    assert run([str(year), "--json", "--lang", "en"], said, io.StringIO()) == 0
-    assert json.loads(said.getvalue())["findings"] == []
+    assert run([str(year), "--json", "--lang", "en"], output, io.StringIO()) == 0
+    assert json.loads(output.getvalue())["findings"] == []
 
 
 def test_the_draft_rests_and_is_settled_with_the_delay_it_had(
@@ -102,18 +102,18 @@ def test_a_meeting_held_before_still_ends_the_disagreement(works: Works, pages: 
     met = works.today()
     sent_back(works, "procedure")
     works.accepted().pass_days(14)
-    letters = pages.letters("district")
+    notifications = pages.letters("district")
     assert "裁定的不记这个日期" in pages.read("district", "/account/decide")
     pages.press("district", "/account/decide", how="meeting", met_on=met.isoformat(), text="照旧")
     assert pages.waits() == ["settle"]
-    assert "请您在" in letters  # the second officer took part by upholding the objection
+    assert "请您在" in notifications  # the second officer took part by upholding the objection
 
 
 def test_the_acceptance_counts_as_one_that_failed(works: Works) -> None:
     sent_back(drafted(works))
     works.accepted()
     assert records.records([firm(works, 1).id])[firm(works, 1).id].failed == 1
-    assert [one.failed for one in supervision.projects([places.place("FT-LH").path], {})] == [1]
+    assert [project.failed for project in supervision.projects([places.place("FT-LH").path], {})] == [1]
 
 
 def test_no_progress_is_told_of_months_at_whose_end_the_work_stood_accepted(works: Works) -> None:
@@ -143,12 +143,12 @@ def test_finance_is_not_late_while_a_corrected_notice_hangs(works: Works, pages:
 
 def test_nobody_is_to_be_drawn_for_a_project_terminated_meanwhile(works: Works, pages: ProjectPages) -> None:
     sent_back(drafted(works))
-    (lot,) = works.lots()
-    assert is_wanted(lot)
+    (draw,) = works.lots()
+    assert is_wanted(draw)
     assert "最早这一天" in pages.read("", "/evaluation")
     works.terminating().paid("milestone", 80, 2, "rest")
     pages.press("officer", "/terminate")
-    assert not is_wanted(lot)
+    assert not is_wanted(draw)
     page = pages.read("", "/evaluation")
     assert "项目已经终止，不再评价" in page
     assert "等公开号码" not in page

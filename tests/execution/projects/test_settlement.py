@@ -29,9 +29,9 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def refused(code: str, do: Callable[[Any], Any]) -> None:
+def refused(code: str, action: Callable[[Any], Any]) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
 
 
@@ -54,12 +54,14 @@ def test_what_a_delay_costs() -> None:
 
 
 def test_finished_is_the_showing_that_passed() -> None:
-    one, two = (datetime(2026, 5, day, tzinfo=UTC) for day in (1, 9))
+    earlier, later = (datetime(2026, 5, day, tzinfo=UTC) for day in (1, 9))
     assert settlement_rules.shown_at([]) is None
-    assert settlement_rules.shown_at([Showing(False, one, True)]) is None  # something is still to be mended
-    assert settlement_rules.shown_at([Showing(False, one, False)]) == one
+    assert (
+        settlement_rules.shown_at([Showing(False, earlier, True)]) is None
+    )  # something is still to be mended
+    assert settlement_rules.shown_at([Showing(False, earlier, False)]) == earlier
     # an objection upheld later does not make it late
-    assert settlement_rules.shown_at([Showing(True, one, False), Showing(False, two, True)]) == one
+    assert settlement_rules.shown_at([Showing(True, earlier, False), Showing(False, later, True)]) == earlier
 
 
 def test_days_late_leave_out_what_was_given_and_what_stood_still(works: Works) -> None:
@@ -74,22 +76,22 @@ def test_days_late_leave_out_what_was_given_and_what_stood_still(works: Works) -
         pause_actions.resume(works.as_("officer"), works.project, "天晴", now)
     with begin_write() as now:
         last = queries.milestone(works.project.id, 2)
-        words = (Money(0), 7, False, "管线改道")
-        variation_actions.propose_variation(works.as_("worker1"), works.project, last, *words, now)
+        variation_args = (Money(0), 7, False, "管线改道")
+        variation_actions.propose_variation(works.as_("worker1"), works.project, last, *variation_args, now)
     with begin_write() as now:
         variation_actions.confirm_variation(works.as_("officer"), works.project, now)
     works.pass_days(40)
-    found = penalty(works)
-    assert not found.delay.finished
-    assert (found.delay.last - found.delay.signed).days == 7 + 10
-    assert found.delay.days == 80 - 60 - 7 - 10
-    assert found.stands == Money.yuan(16_000 * found.delay.days * 5 // 10_000)
+    accrued = penalty(works)
+    assert not accrued.delay.finished
+    assert (accrued.delay.last - accrued.delay.signed).days == 7 + 10
+    assert accrued.delay.days == 80 - 60 - 7 - 10
+    assert accrued.stands == Money.yuan(16_000 * accrued.delay.days * 5 // 10_000)
     works.verified(1, 2).asked_to_accept().looked_at(1).failed(1)
     works.pass_days(2)
-    assert penalty(works).delay.days == found.delay.days + 2  # it did not pass yet
+    assert penalty(works).delay.days == accrued.delay.days + 2  # it did not pass yet
     works.mended(1)
     works.pass_days(3)
-    assert penalty(works).delay.days == found.delay.days + 2  # it is the supervisor's turn
+    assert penalty(works).delay.days == accrued.delay.days + 2  # it is the supervisor's turn
 
 
 def late(works: Works) -> Works:
@@ -124,17 +126,17 @@ def _ask(works: Works, now: datetime, yuan: int) -> None:
 
 def test_the_penalty_goes_to_the_pool_and_the_rest_to_the_contractor(works: Works) -> None:
     late(works)
-    stands = penalty(works).stands
-    assert stands == Money.yuan(80)
+    penalty_amount = penalty(works).stands
+    assert penalty_amount == Money.yuan(80)
     works.paid("milestone", 6_920, 2)
     pool = ledger.balance(works.cycle_id, "pool")
     works.settled()
-    made = queries.settlement(works.project.id)
-    assert made is not None
-    assert made.penalty == stands
-    assert made.remainder == Money.yuan(16_000 - 13_920 - 80)
-    assert ledger.balance(works.cycle_id, "pool") == pool + made.remainder + stands
-    assert ledger.total(works.project.id, "penalty") == stands
+    settlement = queries.settlement(works.project.id)
+    assert settlement is not None
+    assert settlement.penalty == penalty_amount
+    assert settlement.remainder == Money.yuan(16_000 - 13_920 - 80)
+    assert ledger.balance(works.cycle_id, "pool") == pool + settlement.remainder + penalty_amount
+    assert ledger.total(works.project.id, "penalty") == penalty_amount
     assert ledger.reconcile() == []
 
 
@@ -193,19 +195,19 @@ def test_an_advance_that_was_never_asked_for_is_still_owed(works: Works) -> None
 
 def test_a_disagreement_is_answered_insisted_on_and_decided_by_somebody_else(works: Works) -> None:
     settling(works)
-    firm, officer = works.as_("contractor1"), works.as_("officer")
-    refused("no_point", lambda now: replies.dispute(firm, works.project, {"delay": " "}, now))
+    contractor, officer = works.as_("contractor1"), works.as_("officer")
+    refused("no_point", lambda now: replies.dispute(contractor, works.project, {"delay": " "}, now))
     refused("not_allowed", lambda now: replies.dispute(officer, works.project, {"delay": "雨"}, now))
     with begin_write() as now:
-        replies.dispute(firm, works.project, {"delay": "有五天停电", "work": ""}, now)
-    refused("wrong_state", lambda now: replies.dispute(firm, works.project, {"delay": "再说一次"}, now))
+        replies.dispute(contractor, works.project, {"delay": "有五天停电", "work": ""}, now)
+    refused("wrong_state", lambda now: replies.dispute(contractor, works.project, {"delay": "再说一次"}, now))
     refused("account_disputed", settle(works))
     refused("points_unanswered", lambda now: replies.answer(officer, works.project, {}, None, now))
     with begin_write() as now:
         replies.answer(officer, works.project, {"delay": "停电只有两天"}, Money.yuan(64), now)
     assert penalty(works).stands == Money.yuan(64)
     with begin_write() as now:
-        replies.insist(firm, works.project, "供电公司有证明", now)
+        replies.insist(contractor, works.project, "供电公司有证明", now)
 
     def decides(login: str, how: str = "decision") -> Callable[[Any], Any]:
         return lambda now: replies.decide(
@@ -220,9 +222,9 @@ def test_a_disagreement_is_answered_insisted_on_and_decided_by_somebody_else(wor
     works.paid("milestone", 40, 2, "rest")
     with begin_write() as now:
         settle(works)(now)
-    made = queries.settlement(works.project.id)
-    assert made is not None
-    assert made.penalty == Money.yuan(40)
+    settlement = queries.settlement(works.project.id)
+    assert settlement is not None
+    assert settlement.penalty == Money.yuan(40)
 
 
 # -- an end before the end --------------------------------------------------------------------------------
@@ -230,7 +232,7 @@ def test_a_disagreement_is_answered_insisted_on_and_decided_by_somebody_else(wor
 
 def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
     works.born().registered()
-    worker, firm = works.as_("worker1"), works.as_("contractor1")
+    worker, contractor = works.as_("worker1"), works.as_("contractor1")
 
     def proposes(fault: str) -> Callable[[Any], Any]:
         return lambda now: termination_actions.propose_termination(worker, works.project, "停工", fault, now)
@@ -242,8 +244,10 @@ def test_the_firm_is_heard_before_the_council_votes(works: Works) -> None:
     place = works.founded.community
     assert cycle_hooks.list_due_motions("project.terminate", place, works.now) == []
     with begin_write() as now:
-        termination_actions.say_its_side(firm, works.project, "工人生病，下周复工", now)
-    refused("firm_heard", lambda now: termination_actions.say_its_side(firm, works.project, "还有", now))
+        termination_actions.say_its_side(contractor, works.project, "工人生病，下周复工", now)
+    refused(
+        "firm_heard", lambda now: termination_actions.say_its_side(contractor, works.project, "还有", now)
+    )
     [due] = cycle_hooks.list_due_motions("project.terminate", place, works.now)
     assert "责任在承接单位。承接单位的说明见项目页。" in due.text.chinese()
     with begin_write() as now:
@@ -282,14 +286,14 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: W
     officer, other = works.as_("officer"), queries.contractor_of(works.as_("contractor2").id)
     assert other is not None
     with begin_write() as now:
-        found = finding_actions.raise_finding(
+        finding = finding_actions.raise_finding(
             works.as_("affairs"), works.project.subject, "defect", "椅背断裂", now
         )
-    defect = found.id
+    defect = finding.id
 
-    def order(yuan: int, firm: Any = other) -> Callable[[Any], Any]:
-        words = (defect, firm, Money.yuan(yuan), "催了三次没有修")
-        return lambda now: retention_actions.order_mending(officer, works.project, *words, now)
+    def order(yuan: int, contractor: Any = other) -> Callable[[Any], Any]:
+        repair_args = (defect, contractor, Money.yuan(yuan), "催了三次没有修")
+        return lambda now: retention_actions.order_mending(officer, works.project, *repair_args, now)
 
     refused(
         "no_such_defect",
@@ -312,26 +316,26 @@ def test_another_firm_mends_from_the_retention_and_the_rest_is_released(works: W
     with begin_write() as now:
         _bill(works, "contractor2", row, 90, now)
     number = queries.next_number(queries.PaymentRequest, works.project.id) - 1
-    for login, do in (
+    for login, action in (
         ("worker1", payment_actions.verify_payment),
         ("finance", payment_actions.release_payment),
     ):
         with begin_write() as now:
-            do(works.as_(login), works.project, queries.payment(works.project.id, number), now)
+            action(works.as_(login), works.project, queries.payment(works.project.id, number), now)
     assert ledger.balance(works.project.id, "retention") == Money.yuan(210)
     works.pass_days(400)
     with pytest.raises(Refused, match="not_payable"):
         works.requested("retention", 210)
     with begin_write() as now:
-        finding_actions.drop(works.as_("affairs"), found, "别的单位已经修好。", now)
+        finding_actions.drop(works.as_("affairs"), finding, "别的单位已经修好。", now)
     works.paid("retention", 210)
     assert ledger.reconcile() == []
 
 
 def _bill(works: Works, login: str, row: Any, yuan: int, now: datetime) -> None:
-    firm = queries.contractor_of(works.as_(login).id)
-    assert firm is not None
-    invoice = (firm.credit_code, f"M{yuan}")
+    contractor = queries.contractor_of(works.as_(login).id)
+    assert contractor is not None
+    invoice = (contractor.credit_code, f"M{yuan}")
     payment_actions.request_payment(
         works.as_(login), works.project, "mending", None, Money.yuan(yuan), invoice, now, mending=row
     )
@@ -339,12 +343,12 @@ def _bill(works: Works, login: str, row: Any, yuan: int, now: datetime) -> None:
 
 def test_who_answered_or_lowered_the_penalty_took_part(works: Works) -> None:
     settling(works)
-    firm, other = works.as_("contractor1"), works.as_("officer2")
+    contractor, other = works.as_("contractor1"), works.as_("officer2")
     with begin_write() as now:
-        replies.dispute(firm, works.project, {"delay": "有五天停电"}, now)
+        replies.dispute(contractor, works.project, {"delay": "有五天停电"}, now)
         replies.answer(works.as_("district"), works.project, {"delay": "没有停电"}, None, now)
-        replies.insist(firm, works.project, "供电公司有证明", now)
+        replies.insist(contractor, works.project, "供电公司有证明", now)
         replies.waive_penalty(other, works.project, Money.yuan(1), "雨季", now)
     for by in (works.as_("district"), other):
-        said = (by, works.project, "decision", None, "照旧", None)
-        refused("account_took_part", lambda now, said=said: replies.decide(*said, now))
+        args = (by, works.project, "decision", None, "照旧", None)
+        refused("account_took_part", lambda now, args=args: replies.decide(*args, now))

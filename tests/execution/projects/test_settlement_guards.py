@@ -31,8 +31,8 @@ def sql(statement: str, **values: object) -> None:
         db.session.rollback()
 
 
-def refused(guard: str, statement: str, **values: object) -> None:
-    with pytest.raises(DBAPIError, match=guard):
+def refused(trigger: str, statement: str, **values: object) -> None:
+    with pytest.raises(DBAPIError, match=trigger):
         sql(statement, **values)
 
 
@@ -44,14 +44,14 @@ TURN = (
 
 def test_nobody_signs_a_list_that_is_not_all_good(works: Works) -> None:
     works.to_execution().verified(1, 2).asked_to_accept().looked_at(1)
-    supervisor, firm = works.as_(SUPERVISOR).id, works.as_("contractor1").id
+    supervisor, contractor_id = works.as_(SUPERVISOR).id, works.as_("contractor1").id
     papers = works.items("passed")[-1]
     at = works.now.strftime("%Y-%m-%d %H:%M:%S")
     refused("acceptance_looked_at", "UPDATE acceptance SET cosigned_by = :by", by=supervisor)
     refused("check_item_steps", "UPDATE check_item SET state = 'answered' WHERE number = 1")
     refused("check_turn_pictured", TURN, item=1, kind="failed", text="松动", by=supervisor, at=at)
     refused("said", TURN, item=papers, kind="failed", text="", by=supervisor, at=at)
-    refused("check_turn_apart", TURN, item=1, kind="passed", text="", by=firm, at=at)
+    refused("check_turn_apart", TURN, item=1, kind="passed", text="", by=contractor_id, at=at)
     refused("check_item_fixed", "UPDATE check_item SET text = 'x' WHERE number = 1")
     refused("project_handed_over", "UPDATE project SET state = 'accepted'")
     works.failed(1)
@@ -65,11 +65,11 @@ def test_nobody_signs_a_list_that_is_not_all_good(works: Works) -> None:
 def test_what_residents_said_stays_and_is_said_in_time(works: Works) -> None:
     works.to_execution()
     at = works.now.strftime("%Y-%m-%d %H:%M:%S")
-    said = (
+    insert_sql = (
         "INSERT INTO impression (project_id, author_id, fault, text, file_id, at) "
         "SELECT id, author_id, FALSE, 'x', NULL, :at FROM project"
     )
-    refused("impression_heard", said, at=at)
+    refused("impression_heard", insert_sql, at=at)
     works.verified(1, 2).asked_to_accept()
     with begin_write() as now:
         impressions.say_impression(works.as_("resident10"), works.project, "好用", True, None, now)

@@ -63,11 +63,11 @@ def test_the_successor_goes_on_where_the_other_stopped(
     works: Works, visits: Visits, pages: ProjectPages
 ) -> None:
     works.to_execution().verified(1)
-    said = works.firm(1, holders=("钱股东",))
+    details = works.firm(1, holders=("钱股东",))
     with begin_write() as now:
-        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+        firm_actions.register_contractor(works.as_("contractor1"), details, now)
     number = works.requested("milestone", 3_000, 1)
-    typed = {name: getattr(said, name) for name in ("name", "credit_code", "address", "phone", "owner")}
+    typed = {name: getattr(details, name) for name in ("name", "credit_code", "address", "phone", "owner")}
     assert (
         "由街道更换经办人" in visits.presses("contractor4", "/contractor", "/contractor", 422, **typed).text
     )
@@ -124,8 +124,8 @@ def test_finance_confirms_only_what_it_saw_and_what_still_holds(works: Works, vi
 
 def test_who_is_tied_to_the_firm_does_not_confirm(works: Works, visits: Visits) -> None:
     with begin_write() as now:
-        said = works.firm(1, owner=people.secret(works.as_("finance").id, "name"))
-        firm_actions.register_contractor(works.as_("contractor1"), said, now)
+        details = works.firm(1, owner=people.secret(works.as_("finance").id, "name"))
+        firm_actions.register_contractor(works.as_("contractor1"), details, now)
     named(visits)
     page = visits.opens("finance", PAGE)
     assert "您与这家单位有关联" in page.text
@@ -190,9 +190,9 @@ def test_the_firms_papers_go_to_the_successor(works: Works, visits: Visits, page
     typed = {"what": "advance", "amount": "4000", "number": "N1", "invoice": (BytesIO(PDF), "发票.pdf")}
     pages.press("contractor1", "/payments/new", **typed)
     with begin_write() as now:
-        one, photo = queries.milestone(works.project.id, 1), prepare(BytesIO(picture()))
+        milestone, photo = queries.milestone(works.project.id, 1), prepare(BytesIO(picture()))
         evidence_actions.add(
-            works.as_("contractor1"), works.project, one, photo, "地基", Told(None, None), False, now
+            works.as_("contractor1"), works.project, milestone, photo, "地基", Told(None, None), False, now
         )
     invoice, shown = community.of_subject(works.project.id, public_only=False)[-2:]
     addresses = (f"/files/{invoice.token}/document", f"/files/{shown.token}/480")

@@ -71,7 +71,7 @@ def test_a_project_ended_without_a_contract_gives_back_what_others_paid_too(
 def test_a_contract_is_printed_with_its_own_variations(works: Works, pages: ProjectPages) -> None:
     def printed() -> str:
         sent = works.app.test_client().get(f"/projects/{works.code}/contract.pdf")
-        return "".join("".join(one.extract_text().split()) for one in PdfReader(BytesIO(sent.data)).pages)
+        return "".join("".join(page.extract_text().split()) for page in PdfReader(BytesIO(sent.data)).pages)
 
     works.to_execution()
     pages.vary(100)

@@ -29,10 +29,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 @pytest.mark.parametrize("outcome", ["fact", "substance", "procedure"])
 def test_an_objection_to_the_award_promises_no_other(works: Works, pages: ProjectPages, outcome: str) -> None:
     works.born().registered().procuring().quoted()
-    firm = queries.contractor_of(works.as_("contractor1").id)
-    assert firm is not None
+    contractor = queries.contractor_of(works.as_("contractor1").id)
+    assert contractor is not None
     with begin_write() as now:
-        award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
+        award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
     works.terminating()
     pages.press("officer", "/terminate")
     newest = notices.newest(works.project.id, "E1")
@@ -43,8 +43,10 @@ def test_an_objection_to_the_award_promises_no_other(works: Works, pages: Projec
         )
     assert pages.waits() == []
     assert len(published("notice.E1")) == 1
-    said = select(LogEntry.sentence).where(LogEntry.kind == "project.award_cancelled")
-    assert list(db.session.scalars(said)) == ([] if outcome == "fact" else [award_actions.CANCELLED_FOR_GOOD])
+    query = select(LogEntry.sentence).where(LogEntry.kind == "project.award_cancelled")
+    assert list(db.session.scalars(query)) == (
+        [] if outcome == "fact" else [award_actions.CANCELLED_FOR_GOOD]
+    )
 
 
 @pytest.mark.parametrize("state", ["small", "proposed", "moved", "noticed"])
@@ -60,7 +62,7 @@ def test_an_open_variation_lapses_with_its_project(works: Works, pages: ProjectP
     assert not cycle_hooks.list_due_motions("project.vary", works.founded.community, works.now)
     pages.carried()  # it was being voted on
     works.pass_days(14)
-    assert [one.state for one in queries.variations(works.project.id)] == ["lapsed"]
+    assert [variation.state for variation in queries.variations(works.project.id)] == ["lapsed"]
     assert "已无法生效：项目已经终止。" in pages.letters("worker1")
     assert pages.waits() == []
     assert ledger.balance(works.project.id, "contracted") == Money(0)

@@ -20,8 +20,8 @@ def drafted(works: Works, visits: Visits) -> str:
     """The paper to be signed, of the form as it comes."""
     at = f"/projects/{works.code}/contract"
     form = visits.opens("officer", at).form("/contract")
-    made = visits.browser("officer").post(f"{at}/text", data=form.values)
-    text = "".join(page.extract_text() for page in PdfReader(BytesIO(made.data)).pages)
+    response = visits.browser("officer").post(f"{at}/text", data=form.values)
+    text = "".join(page.extract_text() for page in PdfReader(BytesIO(response.data)).pages)
     return "".join(text.replace("\u200b", "").split())
 
 
@@ -38,9 +38,9 @@ def test_what_the_pack_does_without_is_not_spoken_of(inside, clock, founded) -> 
     works.oversee()
     works.born().registered().procuring().quoted().awarded()
     own = f"/projects/{works.code}"
-    for said in (drafted(works, visits), visits.opens("officer", f"{own}/contract").text):
-        assert ("不留质保金" in said, "不按天计违约金" in said) == (True, True)
-        assert ("留0%" in said, "的0%" in said) == (False, False)
+    for text in (drafted(works, visits), visits.opens("officer", f"{own}/contract").text):
+        assert ("不留质保金" in text, "不按天计违约金" in text) == (True, True)
+        assert ("留0%" in text, "的0%" in text) == (False, False)
     works.contracted(advance=0)
     assert "不留质保金" in visits.opens("officer", f"{own}/warranty").text
     for path in (own, f"{own}/plan"):

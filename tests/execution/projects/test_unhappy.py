@@ -42,10 +42,10 @@ from support.desks import desk_lines
 pytestmark = [pytest.mark.founded, pytest.mark.integration]
 
 
-def refused(code: str, do: Callable[[Any], Any]) -> Refused:
-    """`do(now)` inside an act is refused with `code`."""
+def refused(code: str, action: Callable[[Any], Any]) -> Refused:
+    """`action(now)` inside an act is refused with `code`."""
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(now)
+        action(now)
     assert caught.value.refusal.code == code
     return caught.value
 
@@ -75,20 +75,22 @@ def upheld(works: Works, kind: str, outcome: str) -> None:
 
 def test_three_quotations_from_fifty_thousand_on(works: Works) -> None:
     works.born(Money.yuan(50_000)).registered().procuring().quoted(contractor1=48_000, contractor2=47_000)
-    firm = queries.contractor_of(works.as_("contractor2").id)
-    assert firm is not None
+    contractor = queries.contractor_of(works.as_("contractor2").id)
+    assert contractor is not None
     officer, project = works.as_("officer"), works.project
     refused(
         "too_few_quotations",
-        lambda now: procurement_award_actions.award(officer, project, firm.id, "最低价", now),
+        lambda now: procurement_award_actions.award(officer, project, contractor.id, "最低价", now),
     )
     with begin_write() as now:
         procurement_actions.reinvite(officer, project, "再邀请", now + timedelta(days=7), now)
     works.quoted(contractor2=47_000)
     refused("already_reinvited", lambda now: _again(works, now))
-    refused("reason_needed", lambda now: procurement_award_actions.award(officer, project, firm.id, "", now))
+    refused(
+        "reason_needed", lambda now: procurement_award_actions.award(officer, project, contractor.id, "", now)
+    )
     with begin_write() as now:
-        procurement_award_actions.award(officer, works.project, firm.id, "第二次仍不足三家", now)
+        procurement_award_actions.award(officer, works.project, contractor.id, "第二次仍不足三家", now)
     award = queries.award(works.project.id)
     assert award is not None
     assert award.amount == Money.yuan(47_000)
@@ -134,22 +136,22 @@ def test_quotations_of_a_project_that_ended_stay_sealed(works: Works) -> None:
 
 def test_a_quotation_above_the_money_is_not_awarded(works: Works) -> None:
     works.born().registered().procuring().quoted(contractor1=18_001)
-    firm = queries.contractor_of(works.as_("contractor1").id)
-    assert firm is not None
+    contractor = queries.contractor_of(works.as_("contractor1").id)
+    assert contractor is not None
     refused(
         "too_dear",
         lambda now: procurement_award_actions.award(
-            works.as_("officer"), works.project, firm.id, "唯一", now
+            works.as_("officer"), works.project, contractor.id, "唯一", now
         ),
     )
 
 
 def test_no_contract_before_e1_is_over(works: Works) -> None:
     works.born().registered().procuring().quoted()
-    firm = queries.contractor_of(works.as_("contractor1").id)
-    assert firm is not None
+    contractor = queries.contractor_of(works.as_("contractor1").id)
+    assert contractor is not None
     with begin_write() as now:
-        procurement_award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
+        procurement_award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
     refused("notice_running", lambda now: _contract(works, now))
 
 
@@ -245,15 +247,17 @@ def test_nobody_but_the_drawn_supervisor_inspects_and_nobody_their_own_work(work
         )
 
     def inspects(login: str) -> Callable[[Any], None]:
-        one = queries.milestone(works.project.id, 1)
-        return lambda now: milestone_actions.inspect(works.as_(login), works.project, one, True, "", now)
+        milestone = queries.milestone(works.project.id, 1)
+        return lambda now: milestone_actions.inspect(
+            works.as_(login), works.project, milestone, True, "", now
+        )
 
     refused("not_supervisor", inspects("resident31"))
     refused("not_allowed", inspects("worker1"))
-    one = queries.milestone(works.project.id, 1)
+    milestone = queries.milestone(works.project.id, 1)
     refused(
         "wrong_state",
-        lambda now: milestone_actions.verify(works.as_("worker1"), works.project, one, True, "", now),
+        lambda now: milestone_actions.verify(works.as_("worker1"), works.project, milestone, True, "", now),
     )
     refused(
         "not_your_contract",
@@ -265,14 +269,14 @@ def test_nobody_but_the_drawn_supervisor_inspects_and_nobody_their_own_work(work
 
 def test_a_failed_inspection_sends_it_back_with_a_reason(works: Works) -> None:
     works.to_execution().delivered(1)
-    one = queries.milestone(works.project.id, 1)
+    milestone = queries.milestone(works.project.id, 1)
     supervisor = works.as_(SUPERVISOR)
     refused(
         "reason_needed",
-        lambda now: milestone_actions.inspect(supervisor, works.project, one, False, "", now),
+        lambda now: milestone_actions.inspect(supervisor, works.project, milestone, False, "", now),
     )
     with begin_write() as now:
-        milestone_actions.inspect(supervisor, works.project, one, False, "椅背松动", now)
+        milestone_actions.inspect(supervisor, works.project, milestone, False, "椅背松动", now)
     assert queries.milestone(works.project.id, 1).state == "planned"
     works.verified(1)
     contract = queries.contract(works.project.id)
@@ -284,11 +288,11 @@ def test_overdue_steps_are_disclosed_once_with_their_holder(works: Works) -> Non
     works.to_execution()
     works.pass_days(12)
     works.pass_days(1)
-    told = db.session.scalars(
+    overdue_facts = db.session.scalars(
         sa.select(LogEntry.sentence_facts).where(LogEntry.kind == "project.overdue")
     ).all()
-    assert len(told) == 1
-    assert "承接单位" in told[0]
+    assert len(overdue_facts) == 1
+    assert "承接单位" in overdue_facts[0]
 
 
 def test_a_suspended_project_waits_with_its_reason(works: Works) -> None:
@@ -304,8 +308,8 @@ def test_a_suspended_project_waits_with_its_reason(works: Works) -> None:
 
 
 def _deliver(works: Works, now: Any) -> None:
-    one = queries.milestone(works.project.id, 1)
-    milestone_actions.deliver(works.as_("contractor1"), works.project, one, "完成", now)
+    milestone = queries.milestone(works.project.id, 1)
+    milestone_actions.deliver(works.as_("contractor1"), works.project, milestone, "完成", now)
 
 
 # -- X6 -----------------------------------------------------------------------------------------------
@@ -353,8 +357,8 @@ def test_only_the_firm_shortens_its_own_time(works: Works) -> None:
         varied(works, 0, days=-50)
     with begin_write() as now:
         last = queries.milestone(works.project.id, 2)
-        words = (last, Money(0), -5, False, "提前完工")
-        variation_actions.propose_variation(works.as_("contractor1"), works.project, *words, now)
+        variation_args = (last, Money(0), -5, False, "提前完工")
+        variation_actions.propose_variation(works.as_("contractor1"), works.project, *variation_args, now)
 
 
 def test_a_variation_that_takes_money_away_gives_it_back_to_the_pool(works: Works) -> None:
@@ -442,9 +446,9 @@ def test_no_variation_passes_the_cap(works: Works) -> None:
 
 
 def _vary(works: Works, now: Any, yuan: int) -> None:
-    one = queries.milestone(works.project.id, 2)
-    words = (Money.yuan(yuan), 0, False, "追加")
-    variation_actions.propose_variation(works.as_("worker1"), works.project, one, *words, now)
+    milestone = queries.milestone(works.project.id, 2)
+    variation_args = (Money.yuan(yuan), 0, False, "追加")
+    variation_actions.propose_variation(works.as_("worker1"), works.project, milestone, *variation_args, now)
 
 
 def test_more_time_moves_the_dates(works: Works) -> None:
@@ -488,8 +492,8 @@ def _release(works: Works, now: Any, number: int, login: str) -> None:
 
 def test_what_is_not_verified_or_planned_is_not_billed(works: Works) -> None:
     works.to_execution()
-    words = refused("not_payable", lambda now: _request(works, now, "milestone", 3_000, 1))
-    assert "节点“第1步”还没有核实。" in str(words.facts["conditions"])
+    error = refused("not_payable", lambda now: _request(works, now, "milestone", 3_000, 1))
+    assert "节点“第1步”还没有核实。" in str(error.facts["conditions"])
     works.verified(1)
     refused("not_payable", lambda now: _request(works, now, "milestone", 3_001, 1))
     refused("not_payable", lambda now: _request(works, now, "advance", 4_001))
@@ -497,10 +501,10 @@ def test_what_is_not_verified_or_planned_is_not_billed(works: Works) -> None:
 
 
 def _request(works: Works, now: Any, kind: str, yuan: int, number: int = 0, invoice: str = "x") -> None:
-    one = queries.milestone(works.project.id, number) if number else None
+    milestone = queries.milestone(works.project.id, number) if number else None
     invoice_ = (credit(1), invoice)
     payment_actions.request_payment(
-        works.as_("contractor1"), works.project, kind, one, Money.yuan(yuan), invoice_, now
+        works.as_("contractor1"), works.project, kind, milestone, Money.yuan(yuan), invoice_, now
     )
 
 
@@ -590,16 +594,18 @@ def test_termination_by_the_council_and_the_officer(works: Works, client: Any) -
 
 def test_a_project_terminated_while_its_award_hangs_is_not_said_to_go_on(works: Works, client: Any) -> None:
     works.born().registered().procuring().quoted()
-    firm = queries.contractor_of(works.as_("contractor1").id)
-    assert firm is not None
+    contractor = queries.contractor_of(works.as_("contractor1").id)
+    assert contractor is not None
     with begin_write() as now:
-        procurement_award_actions.award(works.as_("officer"), works.project, firm.id, "报价合理", now)
+        procurement_award_actions.award(works.as_("officer"), works.project, contractor.id, "报价合理", now)
     works.terminating()
     with begin_write() as now:
         termination_actions.terminate(works.as_("officer"), works.project, now)
     works.pass_days(30)
-    [said] = [one.sentence for one in notices.entries_of(works.project.ref) if one.kind == "notice.released"]
-    assert "不因此进入下一步" in said
+    [sentence] = [
+        entry.sentence for entry in notices.entries_of(works.project.ref) if entry.kind == "notice.released"
+    ]
+    assert "不因此进入下一步" in sentence
     page = client.get(f"/notices/{works.code}-E1").get_data(as_text=True)
     assert ("不因此进入下一步" in page, "已生效" in page) == (True, False)
 
@@ -625,11 +631,13 @@ def test_a_lost_motion_lets_the_project_go_on(works: Works) -> None:
 def test_each_desk_shows_what_waits_for_it(works: Works) -> None:
     works.to_execution().delivered(1)
 
-    def whats(login: str) -> set[str]:
+    def list_tasks(login: str) -> set[str]:
         return {row.what for row in desk_queries.waiting_for(works.as_(login))}
 
-    assert whats("contractor1") == {"deliver"}  # acceptance is asked for once every milestone is verified
-    assert whats("contractor2") == set()
+    assert list_tasks("contractor1") == {
+        "deliver"
+    }  # acceptance is asked for once every milestone is verified
+    assert list_tasks("contractor2") == set()
     works.inspected(1)
     refused(
         "wrong_state",  # it is the worker's turn: the next supervisor does not send it back any more
@@ -637,8 +645,8 @@ def test_each_desk_shows_what_waits_for_it(works: Works) -> None:
             works.as_(SUPERVISOR), works.project, queries.milestone(works.project.id, 1), False, "松动", now
         ),
     )
-    assert "verify" in whats("worker1")
-    assert whats("worker9") == set()
+    assert "verify" in list_tasks("worker1")
+    assert list_tasks("worker9") == set()
     assert {
         item.endpoint for item in web_hooks.list_desk_items("projects", works.as_("worker1"), works.now)
     } == {"projects.project"}

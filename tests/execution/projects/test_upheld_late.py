@@ -53,7 +53,7 @@ def objects(works: Works, who: str, kind: str) -> str:
 def decided(works: Works, code: str, outcome: str) -> None:
     people = visits(works)
     handler = db.session.scalar(sa.select(Objection.handler_id).where(Objection.code == code))
-    who = next(one for one in ("officer", "officer2", "district") if works.as_(one).id == handler)
+    who = next(login for login in ("officer", "officer2", "district") if works.as_(login).id == handler)
     people.sends(who, f"/objections/{code}/acknowledge")
     people.sends(who, f"/objections/{code}/decide", outcome=outcome, answer="经查属实。")
     visits(works)
@@ -61,11 +61,11 @@ def decided(works: Works, code: str, outcome: str) -> None:
 
 def two_objections(works: Works, kind: str, first: str, second: str, outcome: str) -> str:
     """The first is upheld; the second was rejected and waits on appeal."""
-    one, other = objects(works, first, kind), objects(works, second, kind)
-    decided(works, other, "rejected")
-    visits(works).sends(second, f"/objections/{other}/appeal", text="不同意")
-    decided(works, one, outcome)
-    return other
+    upheld_code, appealed_code = objects(works, first, kind), objects(works, second, kind)
+    decided(works, appealed_code, "rejected")
+    visits(works).sends(second, f"/objections/{appealed_code}/appeal", text="不同意")
+    decided(works, upheld_code, outcome)
+    return appealed_code
 
 
 @kept
@@ -131,7 +131,7 @@ def test_the_next_variation_stays_on_notice(works: Works, pages: ProjectPages) -
     late = two_objections(works, "E6", "resident11", "resident12", "substance")
     noticed(1_800)
     decided(works, late, "substance")
-    assert [one.state for one in queries.variations(works.project.id)] == ["void", "noticed"]
+    assert [variation.state for variation in queries.variations(works.project.id)] == ["void", "noticed"]
 
 
 def test_the_next_acceptance_stands(works: Works, pages: ProjectPages) -> None:
@@ -234,8 +234,8 @@ def test_the_contract_is_signed_once_a_notice_corrected_late_lets_go(
 
 def let_go(works: Works, kind: str) -> list[int]:
     """The numbers of the notices of a kind whose gate opened."""
-    posted = [one for one in notices.of_subject(works.project.id) if one.kind == kind]
-    return [one.number for one in posted if notices.subjects(one.id)[0].released_at]
+    posted = [notice for notice in notices.of_subject(works.project.id) if notice.kind == kind]
+    return [notice.number for notice in posted if notices.subjects(notice.id)[0].released_at]
 
 
 def test_the_correction_of_an_award_that_fell_lets_nothing_go(works: Works, pages: ProjectPages) -> None:

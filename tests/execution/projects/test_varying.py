@@ -33,7 +33,7 @@ def on_notice(pages: ProjectPages, yuan: int, number: int = 2) -> None:
 
 
 def states(works: Works) -> list[str]:
-    return [one.state for one in queries.variations(works.project.id)]
+    return [variation.state for variation in queries.variations(works.project.id)]
 
 
 def test_no_more_is_proposed_than_the_reserve_holds(works: Works, pages: ProjectPages) -> None:
@@ -113,8 +113,14 @@ def test_nobody_is_sent_to_an_open_milestone_where_all_are_verified(
 
 
 def test_an_amount_is_not_dropped_for_want_of_its_direction(works: Works, pages: ProjectPages) -> None:
-    one = queries.milestone(works.to_execution().project.id, 2)
-    typed = {"milestone": one.id, "direction": "same", "amount": "500", "days": "5", "reason": "多装一张"}
+    milestone = queries.milestone(works.to_execution().project.id, 2)
+    typed = {
+        "milestone": milestone.id,
+        "direction": "same",
+        "amount": "500",
+        "days": "5",
+        "reason": "多装一张",
+    }
     assert "追加还是核减" in pages.press("worker1", "/vary", 422, **typed)
 
 
@@ -127,5 +133,5 @@ def test_the_log_says_which_milestone_got_more_days(works: Works, yuan: int) -> 
             works.as_("worker1"), project, second, Money.yuan(yuan), 7, False, "下雨", now
         )
         variation_actions.confirm_variation(works.as_("officer"), project, now)
-    life = producing.dataset(works.founded.place(), 2026).lives[works.code]
-    assert [one.moved for one in life.contract.milestones] == [0, 7]
+    history = producing.dataset(works.founded.place(), 2026).lives[works.code]
+    assert [milestone.moved for milestone in history.contract.milestones] == [0, 7]

@@ -16,8 +16,8 @@ def test_only_that_one_is_met_and_who_has_read_it_in_the_same_act_knows(works: W
     with begin_write() as now:
         for number in (1, 2):
             waiting.open_task(project, "deliver", "contractor", now, ref_id=number)
-        read = {one.ref_id: one for one in queries.waits(project.id) if one.what == "deliver"}
-        read[2].ref_id = 3  # not written yet
+        loaded = {wait.ref_id: wait for wait in queries.waits(project.id) if wait.what == "deliver"}
+        loaded[2].ref_id = 3  # not written yet
         waiting.complete_task(project, "deliver", now, 3)
-        assert (read[1].met_at, read[2].met_at) == (None, now)
+        assert (loaded[1].met_at, loaded[2].met_at) == (None, now)
     assert [waiting.is_open(project, "deliver", number) for number in (1, 3)] == [True, False]

@@ -47,9 +47,9 @@ def insisted(pages: ProjectPages, answers: str) -> None:
 
 def asked(pages: ProjectPages, login: str) -> tuple[bool, bool, bool]:
     """To decide: on the desk, by letter, by a button."""
-    desk = [row.what for row in desk_queries.waiting_for(pages.works.as_(login))]
+    tasks = [row.what for row in desk_queries.waiting_for(pages.works.as_(login))]
     button = "/account/decide" in pages.opens(login, "/account").html
-    return "decide_account" in desk, "请您在" in pages.letters(login), button
+    return "decide_account" in tasks, "请您在" in pages.letters(login), button
 
 
 def test_an_officer_who_took_no_part_is_asked_to_decide(works: Works, pages: ProjectPages) -> None:
@@ -161,17 +161,17 @@ def test_who_is_tied_to_the_firm_does_not_sign_its_contract(works: Works, pages:
 
 @pytest.mark.each_database
 def test_nor_finds_on_the_desk_what_would_be_refused(works: Works) -> None:
-    def desk(login: str) -> set[str]:
+    def list_tasks(login: str) -> set[str]:
         return {row.what for row in desk_queries.waiting_for(works.as_(login))}
 
     works.born().registered().procuring().quoted().awarded()
     for login in ("officer2", "worker2"):
         tied(works, login)
-    assert (desk("officer"), desk("officer2")) == ({"contract"}, set())
+    assert (list_tasks("officer"), list_tasks("officer2")) == ({"contract"}, set())
     works.contracted().requested("advance", 4_000)
-    assert (desk("worker1"), desk("worker2")) == ({"start", "verify_payment"}, {"start"})
+    assert (list_tasks("worker1"), list_tasks("worker2")) == ({"start", "verify_payment"}, {"start"})
     works.executing().verified(1, 2).asked_to_accept().looked_at()
-    assert (desk("officer"), desk("officer2")) == ({"accept"}, set())
+    assert (list_tasks("officer"), list_tasks("officer2")) == ({"accept"}, set())
 
 
 def test_nor_on_the_projects_page(works: Works, pages: ProjectPages) -> None:
@@ -195,9 +195,9 @@ def test_nor_on_the_projects_page(works: Works, pages: ProjectPages) -> None:
 
 def test_nor_gives_it_days_by_a_pause(works: Works, pages: ProjectPages) -> None:
     tied(works.to_execution(), "officer2")
-    said = {"reason": "连日下雨", "until_on": (works.today() + timedelta(days=9)).isoformat()}
-    assert "有利害关系" in pages.press("officer2", "/suspend", 403, **said)
-    pages.press("officer", "/suspend", **said)
+    fields = {"reason": "连日下雨", "until_on": (works.today() + timedelta(days=9)).isoformat()}
+    assert "有利害关系" in pages.press("officer2", "/suspend", 403, **fields)
+    pages.press("officer", "/suspend", **fields)
     pages.press("officer2", "/resume", reason="雨停了")
 
 
@@ -218,14 +218,14 @@ def test_nor_pays_it_once_it_was_replaced(works: Works, pages: ProjectPages) -> 
 @pytest.mark.each_database
 def test_nor_is_asked_to_and_another_is_asked_for(works: Works, pages: ProjectPages) -> None:
     def is_asked(login: str) -> tuple[bool, bool]:
-        desk = any(row.what.endswith("_payment") for row in desk_queries.waiting_for(works.as_(login)))
-        return desk, f'href="/projects/{works.code}/payments/1"' in pages.opens(login).html
+        has_task = any(row.what.endswith("_payment") for row in desk_queries.waiting_for(works.as_(login)))
+        return has_task, f'href="/projects/{works.code}/payments/1"' in pages.opens(login).html
 
     tied(works.to_execution().verified(1), "worker2")
     works.replaced().requested("advance", 1_200)
     assert (is_asked("worker1"), is_asked("worker2")) == ((True, True), (False, False))
-    for one in people_queries.holders(works.project.path, works.now, ("finance",)):
-        tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=one.person_id)).one())
+    for holder in people_queries.holders(works.project.path, works.now, ("finance",)):
+        tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=holder.person_id)).one())
     assert "再登记一位" not in pages.letters("admin")
     with begin_write() as now:
         payment_actions.verify_payment(
@@ -240,8 +240,8 @@ def test_where_a_whole_office_stands_aside_another_is_asked_for(works: Works, pa
     tied(works.to_execution(), "worker2")
     works.verified(1)
     assert "再登记一位" not in pages.letters("admin")
-    for one in people_queries.holders(works.project.path, works.now, ("worker",)):
-        tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=one.person_id)).one())
+    for holder in people_queries.holders(works.project.path, works.now, ("worker",)):
+        tied(works, db.session.scalars(db.select(Account.login).filter_by(person_id=holder.person_id)).one())
     works.delivered(2).inspected(2)
     for login in ("worker1", "officer", "admin"):
         assert "社区工作者都要回避" in pages.letters(login)
@@ -262,7 +262,7 @@ def test_finance_is_not_late_while_the_account_is_disputed(works: Works, pages: 
 def test_nor_while_a_payment_waits_to_be_checked(works: Works, pages: ProjectPages) -> None:
     def wait() -> Wait:
         db.session.rollback()
-        return next(one for one in queries.waits(works.project.id) if one.what == "settle")
+        return next(step for step in queries.waits(works.project.id) if step.what == "settle")
 
     works.to_execution().paid("advance", 4_000).verified(1, 2).paid("milestone", 3_000, 1)
     works.accepted().pass_days(14)
@@ -299,7 +299,11 @@ def test_a_limit_that_begins_anew_is_in_the_journal_and_the_one_that_is_disclose
     works.pass_days(120)
     (wait,) = (wait for wait in queries.waits(works.project.id) if wait.what == "settle")
     assert wait.due_at > first
-    late = [one for one in log.entries_of(works.project.ref) if one.kind == "project.overdue"]
-    told = [json.loads(part.body) for one in late for part in log.parts(one) if part.name == "facts"]
-    assert [one["due_at"] for one in told if one["what"] == "settle"] == [wait.due_at.isoformat()]
+    late = [entry for entry in log.entries_of(works.project.ref) if entry.kind == "project.overdue"]
+    overdue_facts = [
+        json.loads(part.body) for entry in late for part in log.parts(entry) if part.name == "facts"
+    ]
+    assert [facts["due_at"] for facts in overdue_facts if facts["what"] == "settle"] == [
+        wait.due_at.isoformat()
+    ]
     assert len(db.session.scalars(db.select(JournalEntry).filter_by(act="project.limit_anew")).all()) == 1

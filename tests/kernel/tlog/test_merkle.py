@@ -84,9 +84,9 @@ def grown(leaves):
     """The stored nodes of a tree, and a reader that fails on a node not stored."""
     nodes = {}
     for index, leaf in enumerate(leaves):
-        for level, place, made in appended(index, leaf, lambda lv, i: nodes[lv, i]):
+        for level, place, digest in appended(index, leaf, lambda lv, i: nodes[lv, i]):
             assert (level, place) not in nodes, "a complete node is made once"
-            nodes[level, place] = made
+            nodes[level, place] = digest
     return lambda level, index: nodes[level, index]
 
 
@@ -158,22 +158,22 @@ def test_every_pair_of_sizes_is_consistent():
 
 def test_each_answer_reads_few_nodes():
     _, read, _ = big()
-    asked = []
+    reads = []
 
-    def counting(level, index):
-        asked.append((level, index))
+    def counting_read(level, index):
+        reads.append((level, index))
         return read(level, index)
 
     most = 2 * MOST.bit_length()
     for ask in (
-        lambda size: root(size, counting),
-        lambda size: inclusion_proof(size // 3, size, counting),
-        lambda size: consistency_proof(size // 3, size, counting),
+        lambda size: root(size, counting_read),
+        lambda size: inclusion_proof(size // 3, size, counting_read),
+        lambda size: consistency_proof(size // 3, size, counting_read),
     ):
         for size in range(1, MOST + 1):
-            asked.clear()
+            reads.clear()
             ask(size)
-            assert len(asked) <= most
+            assert len(reads) <= most
 
 
 @given(st.data())

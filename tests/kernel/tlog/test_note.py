@@ -204,10 +204,10 @@ def test_a_cosignature_is_the_witnesss_over_that_head_at_that_time() -> None:
         cosignature.verify(line, other, [witness])
     with pytest.raises(BadNote, match="no witness"):
         cosignature.verify(line, HEAD.text(), [cosignature.Verifier(WITNESS, LOG.verifier.public)])
-    one = note.parse_signature(line[:-1])
-    later = (1_800_000_001).to_bytes(8, "big") + one.signature[8:]
+    parsed = note.parse_signature(line[:-1])
+    later = (1_800_000_001).to_bytes(8, "big") + parsed.signature[8:]
     with pytest.raises(BadNote, match="wrong"):
-        cosignature.verify(note.signature_line(one.name, one.key_hash, later), HEAD.text(), [witness])
+        cosignature.verify(note.signature_line(parsed.name, parsed.key_hash, later), HEAD.text(), [witness])
     for at in (0, -1, 2**63):
         with pytest.raises(BadNote):
             cosignature.sign(HEAD.text(), WITNESS, SEED, at)

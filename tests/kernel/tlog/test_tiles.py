@@ -17,9 +17,9 @@ def test_paths_of_the_specification() -> None:
     assert tiles.path(1, 5, 17) == "tile/1/005.p/17"
     assert tiles.path(ENTRIES, 1000, 1) == "tile/entries/x001/000.p/1"
     assert tiles.parse_path("tile/entries/000") == Tile(ENTRIES, 0)
-    whole = list(tiles.all_paths(70_000))
-    assert len(whole) == 273 + 1 + 1 + 1 + 1
-    assert whole[272:] == [
+    paths = list(tiles.all_paths(70_000))
+    assert len(paths) == 273 + 1 + 1 + 1 + 1
+    assert paths[272:] == [
         "tile/0/272",
         "tile/0/273.p/112",
         "tile/1/000",
@@ -91,8 +91,8 @@ def test_a_tile_holds_the_hashes_the_specification_says(size: int) -> None:
     for tile in tiles.all_tiles(size):
         level, held = tile.nodes()
         span = 256**tile.level
-        said = [nodes[level, at] for at in held]
-        assert said == [
+        stored_hashes = [nodes[level, at] for at in held]
+        assert stored_hashes == [
             mth(entries[(tile.index * 256 + i) * span : (tile.index * 256 + i + 1) * span])
             for i in range(tile.width)
         ]

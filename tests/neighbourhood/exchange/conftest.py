@@ -17,10 +17,10 @@ from support.databases import Databases
 @pytest.fixture
 def database_url(databases: Databases, database_kind: str, run_folder: Path, home: Path) -> str:
     """Its database; on PostgreSQL the same rows."""
-    made = proposing.url(databases, run_folder, home)
+    sqlite_url = proposing.url(databases, run_folder, home)
     if database_kind == "sqlite":
-        return made
-    return databases.fresh(database_kind, "proposing", partial(year.copy, made))
+        return sqlite_url
+    return databases.fresh(database_kind, "proposing", partial(year.copy, sqlite_url))
 
 
 @pytest.fixture

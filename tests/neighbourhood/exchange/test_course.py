@@ -36,7 +36,7 @@ def partner(
 ) -> str:
     """An agreement that is signed; the address of its page."""
     today = visits.clock.now().date()
-    at = visits.sends(
+    url = visits.sends(
         "committee",
         "/c/FT-LH/partners/new",
         name=name,
@@ -46,9 +46,9 @@ def partner(
         from_on=(today + timedelta(days=start)).isoformat(),
         until_on=(today + timedelta(days=end)).isoformat(),
     )
-    visits.sees("", at, 404)  # nobody signed it yet
-    visits.sends(login, f"{at}/sign")
-    return at
+    visits.sees("", url, 404)  # nobody signed it yet
+    visits.sends(login, f"{url}/sign")
+    return url
 
 
 def need(visits: Visits, who: str = "resident05") -> str:
@@ -58,136 +58,136 @@ def need(visits: Visits, who: str = "resident05") -> str:
 
 def listed(visits: Visits) -> str:
     """The same, on the list of services."""
-    at = need(visits)
-    visits.sends("worker1", f"{at}/list", title="上门理发", category="care", offer="0")
-    return at
+    url = need(visits)
+    visits.sends("worker1", f"{url}/list", title="上门理发", category="care", offer="0")
+    return url
 
 
 @pytest.mark.each_database
 @pytest.mark.fast
 def test_from_an_agreement_to_a_resident_who_is_satisfied(visits: Visits) -> None:
-    firm = partner(visits)
-    visits.sends("contractor1", f"{firm}/offers", category="care", text="上门理发，每月两次")
+    partner_url = partner(visits)
+    visits.sends("contractor1", f"{partner_url}/offers", category="care", text="上门理发，每月两次")
     assert "上门理发，每月两次" in visits.sees("", "/c/FT-LH/exchange")
-    at = need(visits)
-    visits.sees("", at, 404)  # not before somebody looked at it
+    url = need(visits)
+    visits.sees("", url, 404)  # not before somebody looked at it
     assert "看居民登记的需求" in visits.sees("worker1", "/desk")
-    page = visits.sees("worker1", at)
+    page = visits.sees("worker1", url)
     assert "妈妈下不了楼" in page
     assert "福田理发店：上门理发" in page
-    fits = str(db.session.scalar(db.text("SELECT id FROM partner_offer")))
-    visits.sends("worker1", f"{at}/list", 422, title="上门理发", category="care", offer="999")
-    visits.sends("worker1", f"{at}/list", title="上门理发", category="care", offer=fits)
+    offer_id = str(db.session.scalar(db.text("SELECT id FROM partner_offer")))
+    visits.sends("worker1", f"{url}/list", 422, title="上门理发", category="care", offer="999")
+    visits.sends("worker1", f"{url}/list", title="上门理发", category="care", offer=offer_id)
     for who in ("", "resident06", "contractor1"):
-        page = visits.sees(who, at)
+        page = visits.sees(who, url)
         assert "上门理发" in page
         assert "妈妈" not in page
-    visits.sends("contractor1", f"{at}/take")
-    assert "妈妈下不了楼" in visits.sees("contractor1", at)
-    assert "莲花路 8 号" in visits.sees("resident05", at)
+    visits.sends("contractor1", f"{url}/take")
+    assert "妈妈下不了楼" in visits.sees("contractor1", url)
+    assert "莲花路 8 号" in visits.sees("resident05", url)
     assert "办好您单位认领的服务" in visits.sees("contractor1", "/desk")
-    visits.sends("contractor1", f"{at}/finish", text="周六上午理好了")
-    visits.sends("resident06", f"{at}/reply", 403, done="3")
-    visits.sends("resident05", f"{at}/reply", done="3")
-    assert "居民确认办好了" in visits.sees("", at)
-    assert "妈妈" not in visits.sees("contractor1", at)  # it is done: nothing more to know
+    visits.sends("contractor1", f"{url}/finish", text="周六上午理好了")
+    visits.sends("resident06", f"{url}/reply", 403, done="3")
+    visits.sends("resident05", f"{url}/reply", done="3")
+    assert "居民确认办好了" in visits.sees("", url)
+    assert "妈妈" not in visits.sees("contractor1", url)  # it is done: nothing more to know
     assert "满意" in visits.sees("", "/c/FT-LH/exchange?show=over")
-    with counted() as asked:
+    with counted() as statements:
         visits.browser("").get("/c/FT-LH/exchange")
-        visits.browser("").get(at)
-        visits.browser("").get(firm)
-    assert len(asked) <= 3 * 8 - 4
+        visits.browser("").get(url)
+        visits.browser("").get(partner_url)
+    assert len(statements) <= 3 * 8 - 4
     for row in db.session.execute(db.text("SELECT * FROM need")):  # sealed under the resident's key
         assert "妈妈" not in str(row)
         assert "妈妈".encode() not in b"".join(cell for cell in row if isinstance(cell, bytes))
 
 
 def test_what_nobody_takes_becomes_a_proposal_with_its_words_and_course(visits: Visits) -> None:
-    at = listed(visits)
-    visits.sends("resident05", f"{at}/propose", 409)  # there is still time
+    url = listed(visits)
+    visits.sends("resident05", f"{url}/propose", 409)  # there is still time
     visits.days(14)
-    assert "到期没有单位认领" in visits.sees("", at)
+    assert "到期没有单位认领" in visits.sees("", url)
     assert "没有单位认领，可以写成提案" in visits.sees("resident05", "/desk")
-    visits.sends("resident06", f"{at}/propose", 403)
+    visits.sends("resident06", f"{url}/propose", 403)
     for who in ("resident05", "worker1"):  # the words were written under the promise that they are not public
-        assert "提交以后，这些话和提案人都会公开" in visits.sees(who, at)
-    draft = visits.sends("resident05", f"{at}/propose")
+        assert "提交以后，这些话和提案人都会公开" in visits.sees(who, url)
+    draft = visits.sends("resident05", f"{url}/propose")
     page = visits.browser("resident05").get(draft).get_data(as_text=True)
-    for words in ("上门理发", "妈妈下不了楼", "列入服务项目", "到期没有单位认领"):
-        assert words in page
-    assert "写成了提案" in visits.sees("", at)
-    assert draft.split("/")[-2] not in visits.browser("").get(at).get_data(as_text=True)  # its author's
+    for expected in ("上门理发", "妈妈下不了楼", "列入服务项目", "到期没有单位认领"):
+        assert expected in page
+    assert "写成了提案" in visits.sees("", url)
+    assert draft.split("/")[-2] not in visits.browser("").get(url).get_data(as_text=True)  # its author's
     code = draft.split("/")[-2]
 
-    def linked() -> list[str]:
+    def users_seeing_draft_link() -> list[str]:
         return [
             who
             for who in ("", "resident05", "worker1", "committee")
-            if code in visits.browser(who).get(at).text
+            if code in visits.browser(who).get(url).text
         ]
 
-    assert linked() == ["resident05", "worker1"]
+    assert users_seeing_draft_link() == ["resident05", "worker1"]
     visits.sends("resident05", f"/proposals/{code}/withdraw")
-    assert linked() == ["resident05", "worker1"]
+    assert users_seeing_draft_link() == ["resident05", "worker1"]
 
 
 def test_given_up_late_or_not_done_it_is_on_the_list_again(visits: Visits) -> None:
     partner(visits)
-    at = listed(visits)
-    visits.sends("resident06", f"{at}/take", 403)  # no partner
-    visits.sends("contractor1", f"{at}/take")
-    visits.sends("contractor1", f"{at}/give-up", **{"no-text": "师傅病了"})
-    assert "师傅病了" in visits.sees("", at)
-    visits.sends("contractor1", f"{at}/take")
+    url = listed(visits)
+    visits.sends("resident06", f"{url}/take", 403)  # no partner
+    visits.sends("contractor1", f"{url}/take")
+    visits.sends("contractor1", f"{url}/give-up", **{"no-text": "师傅病了"})
+    assert "师傅病了" in visits.sees("", url)
+    visits.sends("contractor1", f"{url}/take")
     visits.days(30)
-    page = visits.sees("", at)
+    page = visits.sees("", url)
     assert "单位逾期没有办好，退回列表" in page
     assert "等单位认领" in page
-    visits.sends("contractor1", f"{at}/take")
-    visits.sends("contractor1", f"{at}/finish", text="理好了")
-    visits.sends("resident05", f"{at}/reply", done="0")
-    assert "居民说没有办好，退回列表" in visits.sees("", at)
-    visits.sends("contractor1", f"{at}/take")
-    visits.sends("contractor1", f"{at}/finish", text="这次理好了")
+    visits.sends("contractor1", f"{url}/take")
+    visits.sends("contractor1", f"{url}/finish", text="理好了")
+    visits.sends("resident05", f"{url}/reply", done="0")
+    assert "居民说没有办好，退回列表" in visits.sees("", url)
+    visits.sends("contractor1", f"{url}/take")
+    visits.sends("contractor1", f"{url}/finish", text="这次理好了")
     visits.days(14)
-    assert "居民没有回复" in visits.sees("", at)
+    assert "居民没有回复" in visits.sees("", url)
 
 
 @pytest.mark.fast
 def test_nobody_confirms_what_they_did_themselves(visits: Visits) -> None:
     partner(visits, "worker1")
-    at = listed(visits)
-    visits.sends("worker1", f"{at}/take")
-    visits.sends("worker1", f"{at}/finish", text="理好了")
-    visits.sends("worker1", f"{at}/reply", 403, done="3")
-    visits.sends("worker2", f"{at}/reply", done="3")  # at the counter, for the resident
+    url = listed(visits)
+    visits.sends("worker1", f"{url}/take")
+    visits.sends("worker1", f"{url}/finish", text="理好了")
+    visits.sends("worker1", f"{url}/reply", 403, done="3")
+    visits.sends("worker2", f"{url}/reply", done="3")  # at the counter, for the resident
     partner(visits, "resident05", "老年协会")
-    at = listed(visits)
-    visits.sends("resident05", f"{at}/take", 403)  # one's own
+    url = listed(visits)
+    visits.sends("resident05", f"{url}/take", 403)  # one's own
 
 
 def test_an_agreement_ends_by_itself_and_gives_back_what_it_held(visits: Visits) -> None:
-    firm = partner(visits)
+    partner_url = partner(visits)
     visits.days(85)
-    at = listed(visits)
-    visits.sends("contractor1", f"{at}/take")
+    url = listed(visits)
+    visits.sends("contractor1", f"{url}/take")
     visits.days(15)
-    assert "协议结束" in visits.sees("", firm)
-    assert "单位的协议结束，退回列表" in visits.sees("", at)
-    visits.sends("contractor1", f"{at}/take", 403)
-    told = db.session.scalars(db.select(Letter.msgid)).all()
-    assert any("共建协议结束了" in msgid for msgid in told)
+    assert "协议结束" in visits.sees("", partner_url)
+    assert "单位的协议结束，退回列表" in visits.sees("", url)
+    visits.sends("contractor1", f"{url}/take", 403)
+    messages = db.session.scalars(db.select(Letter.msgid)).all()
+    assert any("共建协议结束了" in msgid for msgid in messages)
 
 
 @pytest.mark.parametrize("seconds", [7, 95, 3 * 3600])
 def test_a_need_given_back_has_the_same_days_however_late_the_clock(visits: Visits, seconds: int) -> None:
     ends = midnight(visits.clock.now().date(), ZONE, later=10)
     partner(visits, end=10)
-    at = listed(visits)
-    visits.sends("contractor1", f"{at}/take")
+    url = listed(visits)
+    visits.sends("contractor1", f"{url}/take")
     visits.clock.move_to(ends + timedelta(seconds=seconds))
     visits.days(0)
-    assert last_minute(ends + timedelta(days=15), lang="zh") in visits.sees("", at)
+    assert last_minute(ends + timedelta(days=15), lang="zh") in visits.sees("", url)
 
 
 def test_an_agreement_is_declined_left_lying_or_ended_with_a_reason(visits: Visits) -> None:
@@ -210,21 +210,21 @@ def test_an_agreement_is_declined_left_lying_or_ended_with_a_reason(visits: Visi
     second = visits.sends("committee", new, **typed | {"name": "书店二"}, **until)
     visits.days(31)
     visits.sends("contractor2", f"{second}/sign", 409)
-    firm = partner(visits)
-    visits.sends("committee", f"{firm}/end", 422, reason="")
-    visits.sends("committee", f"{firm}/end", reason="店面搬走了")
-    assert "店面搬走了" in visits.sees("", firm)
+    partner_url = partner(visits)
+    visits.sends("committee", f"{partner_url}/end", 422, reason="")
+    visits.sends("committee", f"{partner_url}/end", reason="店面搬走了")
+    assert "店面搬走了" in visits.sees("", partner_url)
 
 
 def test_what_nobody_looks_at_is_told_to_the_committee_and_may_be_turned_down(visits: Visits) -> None:
-    at = need(visits)
+    url = need(visits)
     visits.days(7)
     assert "逾期没有看" in " ".join(db.session.scalars(db.select(Letter.msgid)))
-    assert "只有这位居民和社区工作人员看得到" in visits.sees("committee", at)
-    visits.sends("committee", f"{at}/decline", **{"no-text": "理发店已经可以上门，电话在服务清单里"})
-    assert "电话在服务清单里" in visits.sees("worker1", at)
-    assert "电话在服务清单里" in visits.sees("resident05", at)
-    visits.sees("", at, 404)
+    assert "只有这位居民和社区工作人员看得到" in visits.sees("committee", url)
+    visits.sends("committee", f"{url}/decline", **{"no-text": "理发店已经可以上门，电话在服务清单里"})
+    assert "电话在服务清单里" in visits.sees("worker1", url)
+    assert "电话在服务清单里" in visits.sees("resident05", url)
+    visits.sees("", url, 404)
     for _ in range(5):
         need(visits)
     assert "还有5件没有办完" in visits.sends(
@@ -269,14 +269,14 @@ def test_an_empty_exchange_says_so(visits: Visits, who: str) -> None:
 
 
 def test_an_offer_and_a_need_are_taken_back(visits: Visits) -> None:
-    firm, at = partner(visits), listed(visits)
-    page = visits.presses("contractor1", firm, "/offers", category="care", text="每月理发两次")
-    stale, taking = visits.opens("contractor1", firm), visits.opens("contractor1", at)
+    partner_url, url = partner(visits), listed(visits)
+    page = visits.presses("contractor1", partner_url, "/offers", category="care", text="每月理发两次")
+    stale, taking = visits.opens("contractor1", partner_url), visits.opens("contractor1", url)
     assert "还没有登记资源" in visits.presses("contractor1", page, "/withdraw").text
     assert "已经撤回" in visits.presses("contractor1", stale, "/withdraw", 422).text
     assert "/withdraw" not in taking.html
-    visits.sends("contractor1", f"{at}/withdraw", 403)
-    assert "居民撤回" in visits.presses("resident05", at, "/withdraw").text
+    visits.sends("contractor1", f"{url}/withdraw", 403)
+    assert "居民撤回" in visits.presses("resident05", url, "/withdraw").text
     visits.presses("contractor1", taking, "/take", 404)
     lists = visits.sees("", "/c/FT-LH/exchange")
     assert "每月理发两次" not in lists
@@ -284,14 +284,14 @@ def test_an_offer_and_a_need_are_taken_back(visits: Visits) -> None:
 
 
 def test_a_worker_takes_a_need_back_for_who_said_so(visits: Visits) -> None:
-    at = listed(visits)
-    assert "居民撤回" in visits.presses("worker1", at, "/withdraw").text
-    need = queries.need(at.rpartition("/")[2])
+    url = listed(visits)
+    assert "居民撤回" in visits.presses("worker1", url, "/withdraw").text
+    need = queries.need(url.rpartition("/")[2])
     assert journal.history(need.ref)[-1].on_behalf_of == need.person_id
 
 
 def test_the_words_of_who_left_the_roll_become_nobody_s_proposal(visits: Visits) -> None:
-    at = listed(visits)
+    url = listed(visits)
     visits.days(14)
     with begin_write() as now:
         place, worker = places.place("FT-LH"), again().actor("worker1", now)
@@ -300,8 +300,8 @@ def test_the_words_of_who_left_the_roll_become_nobody_s_proposal(visits: Visits)
         roll.remove_from_roll(worker, place, entry, "迁出本社区", now)
         if people.entry_of(worker.id) is None:
             enrol(place.id, None, worker.id, "9-101", now)  # who could propose in their own name
-    assert "不在本社区的名册上" in visits.sends("worker1", f"{at}/propose", 409)
-    assert not any(one.action.endswith("/propose") for one in visits.opens("worker1", at).forms)
+    assert "不在本社区的名册上" in visits.sends("worker1", f"{url}/propose", 409)
+    assert not any(form.action.endswith("/propose") for form in visits.opens("worker1", url).forms)
 
 
 @pytest.mark.each_database
@@ -313,25 +313,25 @@ def test_a_renewed_agreement_keeps_its_work(visits: Visits, name: str, start: in
     partner(visits, end=10)
     renewed = partner(visits, name=name, start=start, end=375)
     visits.days(8)
-    at = listed(visits)
-    visits.presses("contractor1", at, "/take")
+    url = listed(visits)
+    visits.presses("contractor1", url, "/take")
     visits.days(3)
     assert ("没有办成" not in visits.sees("resident05", "/letters")) == kept
     assert ("上门理发" in visits.sees("", renewed).partition("认领过的服务")[2]) == kept
-    visits.sends("contractor1", f"{at}/finish", 303 if kept else 403, text="理好了")
+    visits.sends("contractor1", f"{url}/finish", 303 if kept else 403, text="理好了")
 
 
 def test_an_agreement_offers_and_takes_nothing_before_its_first_day(visits: Visits) -> None:
-    firm = partner(visits, start=5)
-    visits.sends("contractor1", f"{firm}/offers", category="care", text="免费磨刀")
-    at = listed(visits)
+    partner_url = partner(visits, start=5)
+    visits.sends("contractor1", f"{partner_url}/offers", category="care", text="免费磨刀")
+    url = listed(visits)
     assert "免费磨刀" not in visits.sees("", "/c/FT-LH/exchange")
-    assert "代表我单位认领" not in visits.sees("contractor1", at)
-    assert "请等到开始那天" in visits.sends("contractor1", f"{at}/take", 403)
-    assert WORDS not in visits.sees("contractor1", at)
+    assert "代表我单位认领" not in visits.sees("contractor1", url)
+    assert "请等到开始那天" in visits.sends("contractor1", f"{url}/take", 403)
+    assert WORDS not in visits.sees("contractor1", url)
     visits.days(5)
     assert "免费磨刀" in visits.sees("", "/c/FT-LH/exchange")
-    assert "妈妈下不了楼" in visits.presses("contractor1", at, "/take").text
+    assert "妈妈下不了楼" in visits.presses("contractor1", url, "/take").text
 
 
 @pytest.mark.each_database
@@ -339,51 +339,53 @@ def test_an_agreement_offers_and_takes_nothing_before_its_first_day(visits: Visi
 def test_who_speaks_for_two_takes_for_the_one_that_fits(visits: Visits, matched: bool) -> None:
     other, barber = partner(visits, name="莲花物业"), partner(visits)
     visits.sends("contractor1", f"{barber}/offers", category="care", text="上门理发")
-    fits = str(db.session.scalar(db.text("SELECT id FROM partner_offer")))
+    offer_id = str(db.session.scalar(db.text("SELECT id FROM partner_offer")))
     visits.sends("contractor1", f"{other}/offers", category="care" if matched else "daily", text="代取快递")
-    at = need(visits)
-    visits.sends("worker1", f"{at}/list", title="上门理发", category="care", offer=fits if matched else "0")
-    assert "代表福田理发店认领" in visits.sees("contractor1", at)
-    visits.presses("contractor1", at, "/take")
-    assert "福田理发店" in visits.sees("", at)
+    url = need(visits)
+    visits.sends(
+        "worker1", f"{url}/list", title="上门理发", category="care", offer=offer_id if matched else "0"
+    )
+    assert "代表福田理发店认领" in visits.sees("contractor1", url)
+    visits.presses("contractor1", url, "/take")
+    assert "福田理发店" in visits.sees("", url)
 
 
-def asked_to_propose(visits: Visits, at: str) -> set[bool]:
+def asked_to_propose(visits: Visits, url: str) -> set[bool]:
     """On the desk and on the page, of the resident and of a worker."""
-    pages = ["/propose" in visits.browser(who).get(at).text for who in ("resident05", "worker1")]
+    pages = ["/propose" in visits.browser(who).get(url).text for who in ("resident05", "worker1")]
     return {"可以写成提案" in visits.sees("resident05", "/desk"), *pages}
 
 
 @pytest.mark.each_database
 def test_after_the_window_a_need_can_still_become_a_proposal(visits: Visits) -> None:
-    at = listed(visits)
+    url = listed(visits)
     visits.days(14)
-    assert asked_to_propose(visits, at) == {True}
+    assert asked_to_propose(visits, url) == {True}
     assert visits.sees("resident05", "/letters").count("按一下就行") == 1
     visits.days(60)
-    assert asked_to_propose(visits, at) == {True}
+    assert asked_to_propose(visits, url) == {True}
     listed(visits)
     visits.days(14)
-    told = visits.sees("resident05", "/letters")
-    assert (told.count("按一下就行"), told.count("它留在列表里")) == (2, 0)
+    messages = visits.sees("resident05", "/letters")
+    assert (messages.count("按一下就行"), messages.count("它留在列表里")) == (2, 0)
 
 
 def test_nor_is_who_left_the_roll(visits: Visits) -> None:
-    at = listed(visits)
+    url = listed(visits)
     visits.days(14)
     counter.remove(visits, counter.person_of("resident05"))
-    assert asked_to_propose(visits, at) == {False}
-    assert "已经不在本社区的名册上" in visits.sees("resident05", at)
+    assert asked_to_propose(visits, url) == {False}
+    assert "已经不在本社区的名册上" in visits.sees("resident05", url)
 
 
 @pytest.mark.parametrize("whose_turn", [0, 1])
 def test_a_renewed_partner_is_one_in_the_table_and_keeps_its_turn(visits: Visits, whose_turn: int) -> None:
     for name in ("福田理发店", "莲花物业")[:: 1 if whose_turn else -1]:
         partner(visits, name=name, end=10 if name == "福田理发店" else 375)
-    at = listed(visits)
-    visits.presses("contractor1", at, "/take")
-    visits.sends("contractor1", f"{at}/finish", text="理好了")
-    visits.sends("resident05", f"{at}/reply", done="3")
+    url = listed(visits)
+    visits.presses("contractor1", url, "/take")
+    visits.sends("contractor1", f"{url}/finish", text="理好了")
+    visits.sends("resident05", f"{url}/reply", done="3")
     before = visits.sees("", "/c/FT-LH/exchange").partition("半年会议")[2]
     renewed = partner(visits, start=10, end=375)
     for days in (0, 11):
@@ -397,19 +399,19 @@ def test_a_renewed_partner_is_one_in_the_table_and_keeps_its_turn(visits: Visits
 
 @pytest.mark.parametrize("early", [False, True])
 def test_work_and_resources_go_on_however_the_renewed_agreement_ends(visits: Visits, early: bool) -> None:
-    firm, at = partner(visits, end=10), listed(visits)
+    partner_url, url = partner(visits, end=10), listed(visits)
     for text in ("免费磨刀", "代取快递"):
-        visits.sends("contractor1", f"{firm}/offers", category="care", text=text)
+        visits.sends("contractor1", f"{partner_url}/offers", category="care", text=text)
     renewed = partner(visits, start=0 if early else 10, end=375)
     visits.sends("contractor1", f"{renewed}/offers", category="care", text="代取快递")
-    visits.presses("contractor1", at, "/take")
+    visits.presses("contractor1", url, "/take")
     if early:
-        visits.sends("committee", f"{firm}/end", reason="换了新协议")
+        visits.sends("committee", f"{partner_url}/end", reason="换了新协议")
     else:
         visits.days(10)
     lists = visits.sees("", "/c/FT-LH/exchange")
     assert (lists.count("免费磨刀"), lists.count("代取快递")) == (1, 1)
-    visits.sends("contractor1", f"{at}/finish", text="理好了")
+    visits.sends("contractor1", f"{url}/finish", text="理好了")
 
 
 def test_a_worker_who_is_not_on_the_roll_is_led_to_the_counter(visits: Visits) -> None:
@@ -427,6 +429,6 @@ def test_an_agreement_is_said_to_last_until_its_last_day(visits: Visits) -> None
 
 def test_doctor_lets_a_partner_sign_and_serve_who_is_not_on_the_roll(visits: Visits) -> None:
     partner(visits)
-    at = listed(visits)
-    visits.sends("contractor1", f"{at}/take")
+    url = listed(visits)
+    visits.sends("contractor1", f"{url}/take")
     assert list(checks.holders()) == []

@@ -18,31 +18,33 @@ pytestmark = pytest.mark.integration
 
 
 def test_the_first_of_a_partners_many_services_is_reached(visits: Visits) -> None:
-    at, made = partner(visits), []
+    at, codes = partner(visits), []
     with begin_write() as now:
-        resident, worker, firm = (
+        resident, worker, representative = (
             people.actor(people.account(login).person_id, now)
             for login in ("resident05", "worker1", "contractor1")
         )
         for _ in range(201):
             need = need_actions.register(resident, places.community("FT-LH"), "care", "头发长了", now)
             need_actions.list_(worker, need, "上门理发", "care", None, now)
-            need_actions.take(firm, need, now)
-            need_actions.finish(firm, need, "理好了", now)
+            need_actions.take(representative, need, now)
+            need_actions.finish(representative, need, "理好了", now)
             need_actions.confirm(resident, need, 3, now)
-            made.append(need.code)
+            codes.append(need.code)
     pages = leafed(visits.browser(""), at, r'href="/needs/([^"]+)"')
-    assert [code for page in pages for code in page] == made[::-1]
+    assert [code for page in pages for code in page] == codes[::-1]
 
 
 def test_who_signs_after_years_of_renewals_is_listed(visits: Visits) -> None:
     with begin_write() as now:
-        by, firm = (people.actor(people.account(one).person_id, now) for one in ("committee", "contractor1"))
+        by, representative = (
+            people.actor(people.account(login).person_id, now) for login in ("committee", "contractor1")
+        )
         place, year = places.community("FT-LH"), timedelta(days=365)
         for n in range(200):  # forty partners, five years
             begins = now.date() + n // 40 * year
-            said = f"第{n % 40}家单位", "contractor1", "上门服务", "莲花路"
-            actions.sign(firm, actions.draft(by, place, *said, begins, begins + year, now), now)
+            details = f"第{n % 40}家单位", "contractor1", "上门服务", "莲花路"
+            actions.sign(representative, actions.draft(by, place, *details, begins, begins + year, now), now)
     visits.clock.forward(timedelta(minutes=1))
     partner(visits, name="新来的药店")
     page = visits.sees("", "/c/FT-LH/exchange")

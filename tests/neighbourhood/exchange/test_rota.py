@@ -16,9 +16,9 @@ def test_each_half_year_has_the_next() -> None:
 
 def test_who_joins_moves_nobodys_turn_and_who_leaves_gives_it_on() -> None:
     today = date(2026, 3, 1)
-    whose = deputy([A, B, C], today)
+    current = deputy([A, B, C], today)
     late = Turn("丁", date(2026, 2, 1), None)
-    assert deputy([A, B, C, late], today) == whose
-    left = [one._replace(ended_on=date(2026, 2, 20)) if one.name == whose else one for one in (A, B, C)]
-    assert deputy(left, today) not in (whose, "")
+    assert deputy([A, B, C, late], today) == current
+    left = [turn._replace(ended_on=date(2026, 2, 20)) if turn.name == current else turn for turn in (A, B, C)]
+    assert deputy(left, today) not in (current, "")
     assert deputy([], today) == ""

@@ -37,37 +37,37 @@ def rows(model: type) -> list:
 
 def by_hand() -> dict[str, str]:
     """Each figure as the file says it, added up one row at a time."""
-    projects, proposals = rows(Project), {one.id: one for one in rows(Proposal)}
+    projects, proposals = rows(Project), {row.id: row for row in rows(Proposal)}
     days = [
-        (one.in_use_on - proposals[one.proposal_id].submitted_at.astimezone(ZONE).date()).days
-        for one in projects
-        if one.in_use_on
+        (row.in_use_on - proposals[row.proposal_id].submitted_at.astimezone(ZONE).date()).days
+        for row in projects
+        if row.in_use_on
     ]
-    decided = [one for one in proposals.values() if one.state in DECIDED and one.number]
-    periods = [one for one in rows(Notice) if one.ends_at]
-    late = {one.notice_id for one in rows(NoticeExtension) if one.reason in ("unposted", "posted_late")}
+    decided = [row for row in proposals.values() if row.state in DECIDED and row.number]
+    periods = [row for row in rows(Notice) if row.ends_at]
+    late = {row.notice_id for row in rows(NoticeExtension) if row.reason in ("unposted", "posted_late")}
     done = [
-        one.verified_at.astimezone(ZONE).date() <= one.due_on for one in rows(Milestone) if one.verified_at
+        row.verified_at.astimezone(ZONE).date() <= row.due_on for row in rows(Milestone) if row.verified_at
     ]
-    first = [one for one in rows(Evaluation) if one.number == 1 and one.solved is not None]
-    matters = [one for one in rows(Matter) if not one.joined_id]
-    kinds, held = {one.id: one.kind for one in rows(LedgerAccount)}, Counter()
-    for one in rows(Posting):
-        held[kinds[one.debit_id]] += one.amount.fen
-        held[kinds[one.credit_id]] -= one.amount.fen
+    first = [row for row in rows(Evaluation) if row.number == 1 and row.solved is not None]
+    matters = [row for row in rows(Matter) if not row.joined_id]
+    kinds, balances = {row.id: row.kind for row in rows(LedgerAccount)}, Counter()
+    for row in rows(Posting):
+        balances[kinds[row.debit_id]] += row.amount.fen
+        balances[kinds[row.credit_id]] -= row.amount.fen
     return {
         "approved": f"{len(projects)}/{len(decided)}",
         "days_to_use": f"{median_low(days)}/{len(days)}",
-        "notices_in_time": f"{len([one for one in periods if one.id not in late])}/{len(periods)}",
+        "notices_in_time": f"{len([row for row in periods if row.id not in late])}/{len(periods)}",
         "milestones_in_time": f"{sum(done)}/{len(done)}",
-        "solved": f"{len([one for one in first if one.solved])}/{len(first)}",
-        "matters_solved": f"{len([one for one in matters if one.state in ('solved', 'closed')])}/{len(matters)}",
+        "solved": f"{len([row for row in first if row.solved])}/{len(first)}",
+        "matters_solved": f"{len([row for row in matters if row.state in ('solved', 'closed')])}/{len(matters)}",
         "turnout": f"{len(rows(RollMark))}/{len(rows(RoundVoter))}",
-        "granted": f"{yuan(-held['grant'] - held['brought'])}/",
-        "committed": f"{yuan(held['committed'] + held['contracted'])}/",
-        "paid": f"{yuan(held['paid'])}/",
-        "retention": f"{yuan(held['retention'])}/",
-        "returned": f"{yuan(held['returned'] + held['carried'])}/",
+        "granted": f"{yuan(-balances['grant'] - balances['brought'])}/",
+        "committed": f"{yuan(balances['committed'] + balances['contracted'])}/",
+        "paid": f"{yuan(balances['paid'])}/",
+        "retention": f"{yuan(balances['retention'])}/",
+        "returned": f"{yuan(balances['returned'] + balances['carried'])}/",
     }
 
 
@@ -77,19 +77,19 @@ def yuan(fen: int) -> str:
 
 def test_every_figure_is_a_sum_made_by_hand(client: Client, inside: Flask) -> None:
     text = client.get("/c/FT-LH/indicators.csv").get_data().decode("utf-8-sig")
-    told = {row["indicator"]: f"{row['value']}/{row['of']}" for row in csv.DictReader(io.StringIO(text))}
+    actual = {row["indicator"]: f"{row['value']}/{row['of']}" for row in csv.DictReader(io.StringIO(text))}
     expected = by_hand()
-    assert {code: told[code] for code in expected} == expected
-    assert told.keys() - expected.keys() == {"contributed", "refunded", "total", "unallocated"}
+    assert {code: actual[code] for code in expected} == expected
+    assert actual.keys() - expected.keys() == {"contributed", "refunded", "total", "unallocated"}
 
 
 def test_the_page_of_a_year_shows_them_and_who_voted(client: Client, inside: Flask) -> None:
     page = client.get("/c/FT-LH/2026/indicators").get_data(as_text=True)
     voted, roll = len(rows(RollMark)), len(rows(RoundVoter))
     assert f"（{voted}/{roll}）" in page
-    voters = {one.entry_id for one in rows(RoundVoter)}
+    voters = {row.entry_id for row in rows(RoundVoter)}
     grids = Counter(entry.grid_id for entry in rows(RollEntry) if entry.id in voters)
-    cells = [one for one in rows(TurnoutCell) if one.part == "grid"]
+    cells = [row for row in rows(TurnoutCell) if row.part == "grid"]
     assert sorted(cell.on_roll for cell in cells) == sorted(grids.values())
     shown = [cell for cell in cells if cell.voted is not None]
     assert all(min(cell.voted, cell.on_roll - cell.voted) >= FEWEST for cell in shown)

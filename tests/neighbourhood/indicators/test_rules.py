@@ -10,13 +10,13 @@ from hypothesis import strategies as st
 from micro_projects.neighbourhood.indicators import rules
 from micro_projects.neighbourhood.indicators.rules import FEWEST, INDICATORS, Cell, Figures
 
-BY_CODE = {one.code: one for one in INDICATORS}
+BY_CODE = {indicator.code: indicator for indicator in INDICATORS}
 
 
 def test_several_communities_add_up_and_the_median_is_over_all_projects() -> None:
-    one = Figures({"turnout": 10, "of_turnout": 40, "paid": 500}, [100, 300])
+    first = Figures({"turnout": 10, "of_turnout": 40, "paid": 500}, [100, 300])
     other = Figures({"turnout": 20, "of_turnout": 20, "paid": 700}, [120])
-    both = rules.together([one, other])
+    both = rules.together([first, other])
     assert both.value(BY_CODE["turnout"]) == (30, 60)
     assert both.value(BY_CODE["paid"]) == (1200, None)
     assert both.value(BY_CODE["days_to_use"]) == (120, 3)
@@ -27,7 +27,9 @@ def test_several_communities_add_up_and_the_median_is_over_all_projects() -> Non
 def test_what_a_few_people_said_is_in_no_figure() -> None:
     few, more = {"services": 4, "of_services": 4, "paid": 5}, {"services": 3, "of_services": 9}
     assert rules.enough(few) == {"paid": 5}
-    assert rules.together(Figures(rules.enough(one)) for one in (few, more)).counts == more | {"paid": 5}
+    assert rules.together(Figures(rules.enough(counts)) for counts in (few, more)).counts == more | {
+        "paid": 5
+    }
 
 
 def test_a_cell_of_few_is_not_shown_and_takes_another_along() -> None:
@@ -49,5 +51,5 @@ def test_what_is_hidden_cannot_be_worked_out_from_the_total(said: list[tuple[int
 
 
 def test_definitions_are_said_once() -> None:
-    codes = sorted(one.code for one in INDICATORS)
+    codes = sorted(indicator.code for indicator in INDICATORS)
     assert all(a != b for a, b in pairwise(codes))

@@ -16,7 +16,7 @@ from micro_projects.web.transactions import begin_write
 @pytest.mark.parametrize("what", ["mediation", "legal"])
 def test_a_double_with_a_confidential_case_has_acted(visits: Visits, what: str) -> None:
     at = visits.sends("resident05", f"/c/FT-LH/{what}/new", kind="housing", text="房东不退押金")
-    double, kept = people.persons([counter.person_of(one) for one in ("resident05", "resident06")])
+    double, kept = people.persons([counter.person_of(login) for login in ("resident05", "resident06")])
     with pytest.raises(Refused, match="double_has_acted"), begin_write() as now:
         joining_actions.join(CLOCK_ACTOR, kept, double, now)
     with begin_write() as now:

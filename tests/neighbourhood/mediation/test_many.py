@@ -17,15 +17,15 @@ pytestmark = pytest.mark.integration
 def test_the_oldest_of_many_cases_is_reached(visits: Visits, founded: Founded) -> None:
     with begin_write() as now:
         by, place = founded.actor("resident01", now), places.community("FT-LH")
-        made = [actions.request(by, place, "neighbours", "楼上太吵", now).token for _ in range(101)]
+        tokens = [actions.request(by, place, "neighbours", "楼上太吵", now).token for _ in range(101)]
     pages = leafed(visits.browser("resident01"), "/private", r'href="/mediations/([^"]+)"')
-    assert [token for page in pages for token in page] == made[::-1]
+    assert [token for page in pages for token in page] == tokens[::-1]
     assert leafed(visits.browser("resident05"), "/private?cases=99", r'href="/mediations/') == [[]]
 
 
 def test_the_counsel_reaches_the_question_that_has_waited_longest(visits: Visits, founded: Founded) -> None:
     with begin_write() as now:
         by, place = founded.actor("resident01", now), places.community("FT-LH")
-        made = [legal_actions.ask(by, place, "押金不退怎么办", now).token for _ in range(101)]
+        tokens = [legal_actions.ask(by, place, "押金不退怎么办", now).token for _ in range(101)]
     pages = leafed(visits.browser("worker3"), "/private", r'href="/legal/([^"]+)"')
-    assert [token for page in pages for token in page] == made[::-1]
+    assert [token for page in pages for token in page] == tokens[::-1]

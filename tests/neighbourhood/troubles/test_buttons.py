@@ -27,39 +27,39 @@ def visits(here: Neighbourhood) -> Visits:
 
 
 def test_it_is_sorted_helped_with_and_sent_up(here: Neighbourhood, visits: Visits) -> None:
-    matter = here.trouble("那个东西又来了", grid="FT-LH-G2")
-    at = f"/matters/{matter.code}"
+    report = here.trouble("那个东西又来了", grid="FT-LH-G2")
+    url = f"/matters/{report.code}"
     for nothing_chosen in ("/sort", "/help"):
-        assert "请选择一项" in visits.presses("worker1", at, nothing_chosen, 422).text
-    assert "没有人可以请" in visits.presses("worker1", at, "/help", 409, **{"help-office": "grid"}).text
-    assert "请来一起办" in visits.presses("worker1", at, "/help", **{"help-office": "district"}).text
+        assert "请选择一项" in visits.presses("worker1", url, nothing_chosen, 422).text
+    assert "没有人可以请" in visits.presses("worker1", url, "/help", 409, **{"help-office": "grid"}).text
+    assert "请来一起办" in visits.presses("worker1", url, "/help", **{"help-office": "district"}).text
     assert "请您协办" in visits.sees("district", "/letters")
-    visits.presses("district", at, "/part", 422)
-    page = visits.presses("district", at, "/part", **{"part-text": "线路查过了"})
-    assert "线路查过了" in visits.sees("", at)
+    visits.presses("district", url, "/part", 422)
+    page = visits.presses("district", url, "/part", **{"part-text": "线路查过了"})
+    assert "线路查过了" in visits.sees("", url)
     assert "请您协办" not in page.text
-    stale = visits.opens("worker1", at)
-    page = visits.presses("worker1", at, "/sort", **{"sort-duty": "FT-D1"})
+    stale = visits.opens("worker1", url)
+    page = visits.presses("worker1", url, "/sort", **{"sort-duty": "FT-D1"})
     assert page.heading == "路灯不亮（第2网格）"
     assert "分清了是哪一类事社区工作者" in page.text  # who sorted it, not whose it is now
     late = visits.presses("worker1", stale, "/return", 403, **{"back-text": "不是我们的灯"})
     assert "不由您办理" in late.text
     assert "不是我们的灯" in late.text
-    visits.presses("officer", at, "/return", **{"back-text": "是高压线"})
-    assert here.read(matter).office == "district"
-    assert "是高压线" in visits.sees("", at)
+    visits.presses("officer", url, "/return", **{"back-text": "是高压线"})
+    assert here.read(report).office == "district"
+    assert "是高压线" in visits.sees("", url)
 
 
 def test_three_times_not_solved_by_a_code_on_a_borrowed_phone(here: Neighbourhood, visits: Visits) -> None:
     page = visits.presses("", "/c/FT-LH/matters/new", "/new", text="太吵")
-    at, code = page.path, re.findall(r"查询码：([0-9A-Z-]{14})", page.text)[0]
+    url, code = page.path, re.findall(r"查询码：([0-9A-Z-]{14})", page.text)[0]
     typing = visits.presses("", page, "/leave")
-    assert code not in visits.sees("", at)
+    assert code not in visits.sees("", url)
     assert "少抄" in visits.presses("", typing, "/follow", 422, code=code[:-1]).text
-    assert visits.presses("", typing, "/follow", code=code).path == at
+    assert visits.presses("", typing, "/follow", code=code).path == url
     for office in ("worker1", "worker1", "officer"):
         here.answer(here.read(newest()), office)
-        page = visits.presses("", at, "/reply", solved="no", text="还是吵")
+        page = visits.presses("", url, "/reply", solved="no", text="还是吵")
     assert "重新办理过两次" in page.text
     assert (newest().state, newest().reopened) == ("failed", 2)
 
@@ -91,9 +91,9 @@ def test_photos_that_come_with_a_press_on_the_map_are_counted(visits: Visits) ->
 
 
 def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
-    bring = visits.opens("worker1", "/c/FT-LH/services").link("/bring")
+    upload_url = visits.opens("worker1", "/c/FT-LH/services").link("/bring")
     rows = "服务\t给谁\t怎么办\t在哪里\t责任单位\n磨剪刀\t所有居民\t周六来\t小广场\t莲花物业\n"
-    page = visits.presses("worker1", bring, "/bring", pasted=rows)
+    page = visits.presses("worker1", upload_url, "/bring", pasted=rows)
     assert "第 2 版" in page.text
     assert "磨剪刀" in page.text
     assert "长者食堂" not in page.text
@@ -102,41 +102,41 @@ def test_a_worker_publishes_the_services_anew(visits: Visits) -> None:
 def test_what_is_late_at_the_district_is_not_said_to_have_gone_up(
     here: Neighbourhood, visits: Visits
 ) -> None:
-    matter = here.trouble()
+    report = here.trouble()
     for _ in range(3):
         visits.days(10)
-    assert here.read(matter).office == "district"
-    letters = visits.sees("resident05", "/letters")
-    assert (letters.count("已经转给上一级"), letters.count("仍由区专员办理")) == (1, 2)
-    assert "由上一级接着办" not in visits.sees("district", f"/matters/{matter.code}")
+    assert here.read(report).office == "district"
+    inbox_text = visits.sees("resident05", "/letters")
+    assert (inbox_text.count("已经转给上一级"), inbox_text.count("仍由区专员办理")) == (1, 2)
+    assert "由上一级接着办" not in visits.sees("district", f"/matters/{report.code}")
 
 
 def test_who_answered_does_not_become_a_reporter_by_a_press(here: Neighbourhood, visits: Visits) -> None:
-    matter = here.answer(here.trouble("太吵"), "worker1")
-    at = f"/matters/{matter.code}"
-    assert "我也遇到了" not in visits.sees("worker1", at)
-    visits.sends("worker1", f"{at}/also", 403)
-    visits.sends("worker1", f"{at}/reply", 403, solved="yes")
-    assert here.read(matter).state == "answered"
+    report = here.answer(here.trouble("太吵"), "worker1")
+    url = f"/matters/{report.code}"
+    assert "我也遇到了" not in visits.sees("worker1", url)
+    visits.sends("worker1", f"{url}/also", 403)
+    visits.sends("worker1", f"{url}/reply", 403, solved="yes")
+    assert here.read(report).state == "answered"
 
 
 def test_who_answered_is_not_asked_when_their_own_report_is_joined_to_it(
     here: Neighbourhood, visits: Visits
 ) -> None:
-    matter, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
-    at = f"/matters/{matter.code}"
-    visits.presses("worker2", f"/matters/{own.code}", "/join", other=matter.code)
-    visits.sends("worker1", f"{at}/reply", 403, solved="yes")
-    assert f"{at}/reply" not in visits.opens("worker1", at).html
-    assert at not in visits.opens("worker1", "/desk").html
-    assert "反映人说解决了" in visits.presses("resident05", at, "/reply", solved="yes").text
+    report, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
+    url = f"/matters/{report.code}"
+    visits.presses("worker2", f"/matters/{own.code}", "/join", other=report.code)
+    visits.sends("worker1", f"{url}/reply", 403, solved="yes")
+    assert f"{url}/reply" not in visits.opens("worker1", url).html
+    assert url not in visits.opens("worker1", "/desk").html
+    assert "反映人说解决了" in visits.presses("resident05", url, "/reply", solved="yes").text
 
 
 def test_who_answered_gets_no_letter_that_asks_whether_it_is_solved(
     here: Neighbourhood, visits: Visits
 ) -> None:
-    matter, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
-    visits.presses("worker2", f"/matters/{own.code}", "/join", other=matter.code)
+    report, own = here.answer(here.trouble("太吵"), "worker1"), here.trouble("太吵", "worker1")
+    visits.presses("worker2", f"/matters/{own.code}", "/join", other=report.code)
     visits.days(ASK_AGAIN.days + 1)
     assert "现在还好吗" in visits.sees("resident05", "/letters")
     assert "现在还好吗" not in visits.sees("worker1", "/letters")
@@ -158,24 +158,24 @@ def test_a_press_beside_the_grids_is_told_and_not_kept(visits: Visits) -> None:
 
 
 def test_who_has_to_go_there_sees_the_position_and_neighbours_do_not(visits: Visits) -> None:
-    there = {"text": "井盖缺失", "lon": "114503000", "lat": "21906500"}
-    at = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", **there).path
+    fields = {"text": "井盖缺失", "lon": "114503000", "lat": "21906500"}
+    url = visits.presses("resident05", "/c/FT-LH/matters/new", "/new", **fields).path
     for holds_or_helps in ("worker1", "officer"):
-        page = visits.opens(holds_or_helps, at)
+        page = visits.opens(holds_or_helps, url)
         assert 'class="map-dot"' in page.html
         assert "114.503000" in page.text
     for other in ("", "resident07"):
-        assert "反映人标的位置" not in visits.opens(other, at).html
+        assert "反映人标的位置" not in visits.opens(other, url).html
 
 
 def test_a_proposal_is_offered_only_while_proposals_are_taken(here: Neighbourhood, visits: Visits) -> None:
-    at = f"/matters/{here.trouble().code}"
-    visits.presses("officer", at, "/price", **{"price-text": "两万多"})
-    page = visits.opens("resident05", at)
-    assert f"{at}/propose" not in page.html
+    url = f"/matters/{here.trouble().code}"
+    visits.presses("officer", url, "/price", **{"price-text": "两万多"})
+    page = visits.opens("resident05", url)
+    assert f"{url}/propose" not in page.html
     assert "现在不在征集提案的时间" in page.text
     here.begin()
-    assert Visits(here.app, here.clock).opens("resident05", at).form("/propose")
+    assert Visits(here.app, here.clock).opens("resident05", url).form("/propose")
 
 
 @pytest.mark.parametrize("throughout", [True, False])
@@ -185,14 +185,16 @@ def test_nobody_is_promised_a_proposal_for_days_on_which_none_is_taken(
     if throughout:  # once a cycle has opened, the pool takes proposals after the cut-off too
         here.begin()
         assert cycles.phases(here.cycle_id)["proposing"].ends_at < here.now + ASK_AGAIN
-    visits, matter = Visits(here.app, here.clock), here.trouble()
-    at = f"/matters/{matter.code}"
-    visits.presses("officer", at, "/price", **{"price-text": "两万多"})
+    visits, report = Visits(here.app, here.clock), here.trouble()
+    url = f"/matters/{report.code}"
+    visits.presses("officer", url, "/price", **{"price-text": "两万多"})
     assert ("只要在征集提案期间" not in visits.sees("resident05", "/letters")) == throughout
-    (entry,) = (one for one in notices.entries_of(matter.ref) if one.kind == "matter.costly")
+    (entry,) = (
+        candidate for candidate in notices.entries_of(report.ref) if candidate.kind == "matter.costly"
+    )
     assert ("只要在征集提案期间" not in entry.sentence) == throughout
-    assert "名册上的居民都可以把它转为提案" in visits.sees("", at)
-    assert ("现在不在征集提案的时间" not in visits.sees("resident05", at)) == throughout
+    assert "名册上的居民都可以把它转为提案" in visits.sees("", url)
+    assert ("现在不在征集提案的时间" not in visits.sees("resident05", url)) == throughout
 
 
 def test_an_urgent_order_is_offered_only_while_a_cycle_is_open(here: Neighbourhood, visits: Visits) -> None:
@@ -202,52 +204,52 @@ def test_an_urgent_order_is_offered_only_while_a_cycle_is_open(here: Neighbourho
 
 
 def helped_by_workers(here: Neighbourhood, visits: Visits, reporter: str) -> str:
-    at = f"/matters/{here.trouble(who=reporter).code}"
-    visits.sends("officer", f"{at}/help", **{"help-office": "worker"})
-    return at
+    url = f"/matters/{here.trouble(who=reporter).code}"
+    visits.sends("officer", f"{url}/help", **{"help-office": "worker"})
+    return url
 
 
 def test_who_reported_it_is_not_offered_the_part_of_their_office(here: Neighbourhood, visits: Visits) -> None:
-    at = helped_by_workers(here, visits, "worker1")
-    assert f"{at}/part" in visits.opens("worker2", at).html
-    assert f"{at}/part" not in visits.opens("worker1", at).html
+    url = helped_by_workers(here, visits, "worker1")
+    assert f"{url}/part" in visits.opens("worker2", url).html
+    assert f"{url}/part" not in visits.opens("worker1", url).html
 
 
 def test_the_phone_leads_who_is_asked_to_help_to_their_part(here: Neighbourhood, visits: Visits) -> None:
-    at = helped_by_workers(here, visits, "resident05")
-    assert f"/supervise{at}" in visits.opens("worker1", "/supervise").html
-    page = visits.opens("worker1", f"/supervise{at}")
+    url = helped_by_workers(here, visits, "resident05")
+    assert f"/supervise{url}" in visits.opens("worker1", "/supervise").html
+    page = visits.opens("worker1", f"/supervise{url}")
     assert "不由您办理" not in page.text
-    assert f'href="{at}"' in page.html
+    assert f'href="{url}"' in page.html
 
 
 def test_what_somebody_reported_is_in_their_own_data_in_their_words(
     here: Neighbourhood, visits: Visits
 ) -> None:
-    matter = here.says(here.answer(here.trouble("楼下半夜太吵"), "worker1"), solved=False)
-    told = visits.browser("resident05").get("/account/data.json").json["反映时写的话"]
-    assert [(one["code"], one["text"]) for one in told] == [
-        (matter.code, "楼下半夜太吵"),
-        (matter.code, "还是老样子"),
+    report = here.says(here.answer(here.trouble("楼下半夜太吵"), "worker1"), solved=False)
+    exported = visits.browser("resident05").get("/account/data.json").json["反映时写的话"]
+    assert [(item["code"], item["text"]) for item in exported] == [
+        (report.code, "楼下半夜太吵"),
+        (report.code, "还是老样子"),
     ]
 
 
 def test_what_is_dangerous_does_not_lose_its_day_by_being_joined(here: Neighbourhood, visits: Visits) -> None:
     slow, danger = here.trouble("地上有根线"), here.trouble("电线垂下来了", "resident07", duty="danger")
-    at = f"/matters/{danger.code}"
-    visits.sends("worker1", f"{at}/join", 422, other=slow.code)
+    url = f"/matters/{danger.code}"
+    visits.sends("worker1", f"{url}/join", 422, other=slow.code)
     again = here.trouble("电线掉了", "resident09", duty="danger")
-    assert visits.opens("worker1", at).form("/join").choices["other"] == ["", again.code]
+    assert visits.opens("worker1", url).form("/join").choices["other"] == ["", again.code]
     visits.presses("worker1", f"/matters/{slow.code}", "/join", other=danger.code)
     assert here.read(slow).joined_id == danger.id
 
 
 def test_nothing_is_joined_so_that_nobody_is_left_to_answer(here: Neighbourhood, visits: Visits) -> None:
     held = here.trouble("那个东西又来了")
-    at = f"/matters/{held.code}"
+    url = f"/matters/{held.code}"
     for worker in ("worker2", "worker3"):
-        visits.sends(worker, f"{at}/also")
+        visits.sends(worker, f"{url}/also")
     own = here.trouble("那个东西还在", "worker1")
     assert "就没有人能答复了" in visits.sends("worker2", f"/matters/{own.code}/join", 409, other=held.code)
-    assert "就没有人能答复了" in visits.sends("worker1", f"{at}/also", 409)
+    assert "就没有人能答复了" in visits.sends("worker1", f"{url}/also", 409)
     assert here.answer(held, "worker1").state == "answered"

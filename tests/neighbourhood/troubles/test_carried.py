@@ -62,40 +62,40 @@ def test_its_pictures_and_its_place_go_with_it(here: Neighbourhood, visits: Visi
 
 
 def test_the_matter_it_was_made_of_waits_for_it(here: Neighbourhood, visits: Visits) -> None:
-    matter = here.begin().trouble()
-    visits.sends("officer", f"/matters/{matter.code}/price", **{"price-text": "两万多"})
-    here.matter_code = here.read(matter).code
+    report = here.begin().trouble()
+    visits.sends("officer", f"/matters/{report.code}/price", **{"price-text": "两万多"})
+    here.matter_code = here.read(report).code
     old = here.deliberating()
     later = carried(here, old)
     if old.state == "deferred":
         with begin_write() as now:
             actions.lapse(CLOCK_ACTOR, old, now)
-    matter = here.read(matter)
-    assert (matter.state, matter.proposal_id) == ("proposed", by_code(NEW).id)
-    assert f"/matters/{matter.code}" in later.opens("", f"/proposals/{NEW}").html
+    report = here.read(report)
+    assert (report.state, report.proposal_id) == ("proposed", by_code(NEW).id)
+    assert f"/matters/{report.code}" in later.opens("", f"/proposals/{NEW}").html
 
 
 @pytest.mark.parametrize(("answered", "state"), [(False, "proposed"), (True, "answered")])
 def test_a_matter_that_went_on_when_the_cycle_ended_is_taken_along_unless_answered(
     here: Neighbourhood, visits: Visits, answered: bool, state: str
 ) -> None:
-    matter = here.begin().trouble()
-    visits.sends("officer", f"/matters/{matter.code}/price", **{"price-text": "两万多"})
-    here.matter_code = here.read(matter).code
+    report = here.begin().trouble()
+    visits.sends("officer", f"/matters/{report.code}/price", **{"price-text": "两万多"})
+    here.matter_code = here.read(report).code
     old = here.deliberating()
     with begin_write() as now:
         cycle_hooks.apply_motion_decision("proposal.advance", old.id, "defer", here.as_("moderator"), now)
     with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
-    assert here.read(matter).state == "dispatched"
+    assert here.read(report).state == "dispatched"
     _open_next(here)
     if answered:
-        here.answer(here.read(matter), here.read(matter).office)
+        here.answer(here.read(report), here.read(report).office)
     later = Visits(here.app, here.clock)
     later.sends("resident01", f"/proposals/{old.code}/carry")
-    matter = here.read(matter)
-    assert (matter.state, matter.proposal_id) == (state, by_code(NEW).id)
-    assert f"/proposals/{NEW}" in later.opens("", f"/matters/{matter.code}").html
+    report = here.read(report)
+    assert (report.state, report.proposal_id) == (state, by_code(NEW).id)
+    assert f"/proposals/{NEW}" in later.opens("", f"/matters/{report.code}").html
     assert list(transitions()) == []
 
 
@@ -106,7 +106,7 @@ def test_the_year_it_left_does_not_count_it_as_one_that_came_to_nothing(here: Ne
     with begin_write() as now:
         actions.lapse(CLOCK_ACTOR, old, now)
     _open_next(here)
-    assert [one.figures.counts["of_approved"] for one in indicators.of_years()] == [0, 1]
+    assert [year_row.figures.counts["of_approved"] for year_row in indicators.of_years()] == [0, 1]
     Visits(here.app, here.clock).sends("resident01", f"/proposals/{old.code}/carry")
     db.session.rollback()
-    assert [one.figures.counts["of_approved"] for one in indicators.of_years()] == [0, 0]
+    assert [year_row.figures.counts["of_approved"] for year_row in indicators.of_years()] == [0, 0]

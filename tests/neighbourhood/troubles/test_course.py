@@ -29,13 +29,13 @@ def refused(code: str):
     db.session.rollback()
 
 
-def acts(matter: Matter) -> list[str]:
-    return [turn.act for turn in queries.turns(matter.id)]
+def acts(report: Matter) -> list[str]:
+    return [turn.act for turn in queries.turns(report.id)]
 
 
-def told(here: Neighbourhood, login: str, words: str) -> bool:
+def told(here: Neighbourhood, login: str, text: str) -> bool:
     query = db.select(Letter.msgid).where(Letter.person_id == here.as_(login).id)
-    return any(words in msgid for msgid in db.session.scalars(query))
+    return any(text in msgid for msgid in db.session.scalars(query))
 
 
 @pytest.mark.parametrize(
@@ -50,11 +50,11 @@ def told(here: Neighbourhood, login: str, words: str) -> bool:
 def test_the_list_says_whose_it_is_and_until_when(
     here: Neighbourhood, text: str, office: str, days: int
 ) -> None:
-    matter = here.trouble(text)
-    assert (matter.kind, matter.office, matter.state) == ("trouble", office, "dispatched")
-    assert matter.due_at is not None
+    report = here.trouble(text)
+    assert (report.kind, report.office, report.state) == ("trouble", office, "dispatched")
+    assert report.due_at is not None
     weekdays = {1: 2, 3: 4, 10: 15}[days]  # to midnight after that working day, from a Monday
-    assert (matter.due_at - here.now).days + 1 == weekdays
+    assert (report.due_at - here.now).days + 1 == weekdays
 
 
 def test_a_grid_s_worker_has_the_grid_s_and_nothing_else(here: Neighbourhood) -> None:
@@ -63,34 +63,34 @@ def test_a_grid_s_worker_has_the_grid_s_and_nothing_else(here: Neighbourhood) ->
     above = here.trouble("太吵")
     assert [item.args["code"] for item in desk(here.as_("resident40"), here.now)] == [mine.code]
     assert mine.code not in [item.args["code"] for item in desk(here.as_("worker1"), here.now)]
-    for matter in (other, above):
-        with refused("matter_not_yours" if matter is above else "not_allowed"), begin_write() as now:
-            handling_actions.answer(here.as_("resident40"), matter, "好了", now)
+    for report in (other, above):
+        with refused("matter_not_yours" if report is above else "not_allowed"), begin_write() as now:
+            handling_actions.answer(here.as_("resident40"), report, "好了", now)
     assert here.says(here.answer(mine, "resident40"), True).state == "solved"
 
 
 @pytest.mark.each_database
 def test_late_it_passes_the_four_levels_once_each(here: Neighbourhood) -> None:
-    matter = here.trouble("垃圾没人收")
+    report = here.trouble("垃圾没人收")
     for office in ("worker", "officer", "district", "district"):
         here.pass_days(5)
-        matter = here.read(matter)
-        assert matter.office == office
-    assert acts(matter) == ["report", *["overdue"] * 4]
+        report = here.read(report)
+        assert report.office == office
+    assert acts(report) == ["report", *["overdue"] * 4]
     assert told(here, "resident05", "没有按时答复")
 
 
 def test_who_has_it_sorts_what_no_word_fits(here: Neighbourhood) -> None:
-    matter = here.trouble("那个东西又来了")
+    report = here.trouble("那个东西又来了")
     with begin_write() as now:
-        joint_actions.sort(here.as_("worker1"), matter, "FT-D1", now)
-    matter = here.read(matter)
-    assert (matter.office, matter.about_title) == ("officer", "路灯不亮（第1网格）")
+        joint_actions.sort(here.as_("worker1"), report, "FT-D1", now)
+    report = here.read(report)
+    assert (report.office, report.about_title) == ("officer", "路灯不亮（第1网格）")
     with refused("matter_sorted"), begin_write() as now:
-        joint_actions.sort(here.as_("officer"), matter, "FT-D2", now)
+        joint_actions.sort(here.as_("officer"), report, "FT-D2", now)
     with begin_write() as now:  # not ours: once, with the reason
-        handling_actions.send_back(here.as_("officer"), matter, "是高压线，归区里", now)
-    assert here.read(matter).office == "district"
+        handling_actions.send_back(here.as_("officer"), report, "是高压线，归区里", now)
+    assert here.read(report).office == "district"
 
 
 def test_who_sorts_it_to_themselves_has_no_more_days_than_the_list_gives(here: Neighbourhood) -> None:
@@ -103,48 +103,48 @@ def test_who_sorts_it_to_themselves_has_no_more_days_than_the_list_gives(here: N
 
 
 def test_what_is_dangerous_keeps_its_one_day_when_it_is_sorted(here: Neighbourhood) -> None:
-    matter = here.trouble("灯杆要倒了", duty="danger")
-    due = matter.due_at
+    report = here.trouble("灯杆要倒了", duty="danger")
+    due = report.due_at
     with begin_write() as now:
-        joint_actions.sort(here.as_("worker1"), matter, "FT-D1", now)
-    matter = here.read(matter)
-    assert (matter.office, matter.due_at) == ("officer", due)
+        joint_actions.sort(here.as_("worker1"), report, "FT-D1", now)
+    report = here.read(report)
+    assert (report.office, report.due_at) == ("officer", due)
 
 
 def test_two_levels_handle_it_together(here: Neighbourhood) -> None:
-    matter = here.trouble("井盖没了")
-    assert acts(matter) == ["report", "invite"]
+    report = here.trouble("井盖没了")
+    assert acts(report) == ["report", "invite"]
     assert told(here, "officer", "请您协办")
-    assert matter.code in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
+    assert report.code in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
     with refused("matter_invited"), begin_write() as now:
-        joint_actions.ask_help(here.as_("worker1"), matter, "officer", now)
+        joint_actions.ask_help(here.as_("worker1"), report, "officer", now)
     with refused("matter_not_invited"), begin_write() as now:
-        joint_actions.do_part(here.as_("district"), matter, "看过了", now)
+        joint_actions.do_part(here.as_("district"), report, "看过了", now)
     with begin_write() as now:
-        joint_actions.do_part(here.as_("officer"), matter, "新井盖送到了", now)
-    assert matter.code not in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
-    assert here.answer(here.read(matter), "worker1").state == "answered"
+        joint_actions.do_part(here.as_("officer"), report, "新井盖送到了", now)
+    assert report.code not in [item.args["code"] for item in desk(here.as_("officer"), here.now)]
+    assert here.answer(here.read(report), "worker1").state == "answered"
 
 
 @pytest.mark.each_database
 def test_neighbours_join_with_one_press_and_each_has_a_word(here: Neighbourhood, client) -> None:
-    matter = here.trouble()
+    report = here.trouble()
     with begin_write() as now:
-        actions.join_in(here.as_("resident06"), matter, now)
+        actions.join_in(here.as_("resident06"), report, now)
     with refused("matter_yours_already"), begin_write() as now:
-        actions.join_in(here.as_("resident06"), matter, now)
-    matter = here.answer(here.read(matter), "officer")
+        actions.join_in(here.as_("resident06"), report, now)
+    report = here.answer(here.read(report), "officer")
     assert told(here, "resident06", "有了答复")
-    matter = here.says(here.says(matter, True), False, "resident06")  # one lamp is lit, the other is not
-    assert (matter.state, matter.reopened) == ("dispatched", 1)
+    report = here.says(here.says(report, True), False, "resident06")  # one lamp is lit, the other is not
+    assert (report.state, report.reopened) == ("dispatched", 1)
     for _again in range(2):
-        matter = here.says(
-            here.answer(matter, "officer" if matter.office == "officer" else "district"), False
+        report = here.says(
+            here.answer(report, "officer" if report.office == "officer" else "district"), False
         )
-    assert matter.state == "failed"
-    assert '<a href="/c/FT-LH">可以写成提案' in client.get(f"/matters/{matter.code}").text
+    assert report.state == "failed"
+    assert '<a href="/c/FT-LH">可以写成提案' in client.get(f"/matters/{report.code}").text
     with refused("matter_not_open"), begin_write() as now:
-        actions.join_in(here.as_("resident07"), matter, now)
+        actions.join_in(here.as_("resident07"), report, now)
 
 
 def test_a_place_outside_is_refused(here: Neighbourhood) -> None:

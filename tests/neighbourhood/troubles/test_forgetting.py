@@ -17,9 +17,9 @@ def test_they_go_three_years_after_the_matter_has_ended(here: Neighbourhood) -> 
     visits, stranger = Visits(here.app, here.clock), Stranger("李阿婆", "13800138000")
     ended, still_open = (here.trouble("太吵", "", stranger=stranger) for _ in range(2))
     resident = here.trouble("太吵")
-    gone, kept, on_roll = (one.reporter_id for one in (ended, still_open, resident))
-    for one in (ended, resident):
-        here.answer(one, "worker1")
+    gone, kept, on_roll = (report.reporter_id for report in (ended, still_open, resident))
+    for report in (ended, resident):
+        here.answer(report, "worker1")
     visits.days(28)
     visits.days(14)
     assert here.read(ended).state == "silent"

@@ -30,28 +30,28 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 def priced(here: Neighbourhood, client) -> Matter:
     """A lamp that the sub-district may not pay for."""
     code = here.trouble().code
-    said = {"price-text": "要新立一根灯杆，两万多"}
-    assert signed_in(client, "officer").post(f"/matters/{code}/price", data=said).status_code == 303
+    fields = {"price-text": "要新立一根灯杆，两万多"}
+    assert signed_in(client, "officer").post(f"/matters/{code}/price", data=fields).status_code == 303
     return queries.matter(code)
 
 
 @pytest.mark.each_database
 def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
     here.begin()
-    matter = priced(here, client)
-    here.matter_code = matter.code
-    assert "由大家来定" in text(signed_in(client, "resident01").get(f"/matters/{matter.code}"))
+    report = priced(here, client)
+    here.matter_code = report.code
+    assert "由大家来定" in text(signed_in(client, "resident01").get(f"/matters/{report.code}"))
     proposal = here.selected()  # whoever drafts does it with the one press
-    assert here.read(matter).state == "proposed"
+    assert here.read(report).state == "proposed"
     with begin_write() as now:
         ruling = Ruling(True, "街办〔2026〕3 号", here.today(), "")
         decision_actions.decide(here.as_("officer"), by_code(proposal.code), ruling, now)
-    assert here.read(matter).state == "built"
+    assert here.read(report).state == "built"
     here.code = proposal.code
     with begin_write() as now:
         evaluation_hooks.project_judged_unsolved.emit(here.project, CLOCK_ACTOR, now)
     again = newest()
-    for code in (matter.code, again.code):
+    for code in (report.code, again.code):
         page = text(client.get(f"/matters/{code}"))
         line = page.partition("办理经过")[2].partition("</ol>")[0]
         steps = ("反映", "要花钱", "转为提案", "提案已提交", "D2", "入选", "审定立项", "没有解决，重新反映")
@@ -59,16 +59,16 @@ def test_one_line_on_one_page(here: Neighbourhood, client) -> None:
         assert -1 not in places, (steps[places.index(-1)], line)
         assert places == sorted(places)
     page = text(client.get(f"/proposals/{proposal.code}"))
-    assert f"/matters/{matter.code}" in page
+    assert f"/matters/{report.code}" in page
 
 
 def test_a_reporter_who_begins_the_draft_is_not_named_on_the_page(here: Neighbourhood, client) -> None:
     here.begin()
-    at = f"/matters/{priced(here, client).code}"
-    assert "提案人会和这些话一起公开" in signed_in(client, "resident05").get(at).text
-    assert client.post(f"{at}/propose").status_code == 303
+    url = f"/matters/{priced(here, client).code}"
+    assert "提案人会和这些话一起公开" in signed_in(client, "resident05").get(url).text
+    assert client.post(f"{url}/propose").status_code == 303
     client.post("/sign-out")
-    page = text(client.get(at))
+    page = text(client.get(url))
     assert "转为提案" in page
     assert here.as_("resident05").name not in page
 
@@ -79,11 +79,11 @@ def test_a_worker_drafts_only_for_a_reporter_who_came_to_the_counter(
 ) -> None:
     here.begin()
     entry = entry_of(here.as_("resident05").id)
-    made = here.trouble(who="worker2", resident=entry) if at_counter else here.trouble()
-    at = f"/matters/{made.code}"
-    assert signed_in(client, "officer").post(f"{at}/price", data={"price-text": "两万多"}).status_code == 303
-    offered = f"{at}/propose" in signed_in(client, "worker1").get(at).text
-    sent = client.post(f"{at}/propose")
+    report = here.trouble(who="worker2", resident=entry) if at_counter else here.trouble()
+    url = f"/matters/{report.code}"
+    assert signed_in(client, "officer").post(f"{url}/price", data={"price-text": "两万多"}).status_code == 303
+    offered = f"{url}/propose" in signed_in(client, "worker1").get(url).text
+    sent = client.post(f"{url}/propose")
     theirs = "路灯不亮" in client.get(f"/c/FT-LH/counter/{entry.code}").text
     assert (theirs, offered) == (at_counter, at_counter)
     assert sent.status_code == (303 if at_counter else 409)
@@ -91,32 +91,32 @@ def test_a_worker_drafts_only_for_a_reporter_who_came_to_the_counter(
 
 def test_the_draft_holds_what_was_said(here: Neighbourhood, client) -> None:
     here.begin()
-    matter = priced(here, client)
-    sent = signed_in(client, "resident05").post(f"/matters/{matter.code}/propose")
+    report = priced(here, client)
+    sent = signed_in(client, "resident05").post(f"/matters/{report.code}/propose")
     assert sent.status_code == 303
     page = text(client.get(sent.headers["Location"]))
     assert "路灯不亮（第1网格）" in page
     assert "要新立一根灯杆" in page
-    assert signed_in(client, "resident06").post(f"/matters/{matter.code}/propose").status_code == 409
-    draft = db.session.get_one(Matter, matter.id).proposal_id
+    assert signed_in(client, "resident06").post(f"/matters/{report.code}/propose").status_code == 409
+    draft = db.session.get_one(Matter, report.id).proposal_id
     with begin_write() as now:  # thought better of it
         code = sent.headers["Location"].split("/")[-2]
         assert by_code(code).id == draft
         proposal_actions.withdraw(here.as_("resident05"), by_code(code), now)
-    matter = here.read(matter)
-    assert (matter.state, matter.office) == ("dispatched", "officer")
+    report = here.read(report)
+    assert (report.state, report.office) == ("dispatched", "officer")
 
 
 def test_nobody_proposes_it_and_the_next_level_goes_on(here: Neighbourhood, client) -> None:
-    matter = priced(here, client)
-    refused = signed_in(client, "resident05").post(f"/matters/{matter.code}/propose")
+    report = priced(here, client)
+    refused = signed_in(client, "resident05").post(f"/matters/{report.code}/propose")
     assert refused.status_code == 409  # no cycle collects proposals
     assert "还没有征集提案" in text(refused)
     here.clock.forward(timedelta(days=1))
-    assert here.read(matter).state == "costly"
+    assert here.read(report).state == "costly"
     here.pass_days(28)
-    matter = here.read(matter)
-    assert (matter.state, matter.office) == ("dispatched", "district")
+    report = here.read(report)
+    assert (report.state, report.office) == ("dispatched", "district")
 
 
 def test_where_the_council_resolves_nobody_reads_that_residents_chose(here: Neighbourhood, client) -> None:
@@ -126,18 +126,22 @@ def test_where_the_council_resolves_nobody_reads_that_residents_chose(here: Neig
     with begin_write() as now:
         ruling = Ruling(True, "街办〔2026〕3 号", here.today(), "")
         decision_actions.decide(here.as_("officer"), by_code(proposal.code), ruling, now)
-    letters = text(signed_in(client, "resident05").get("/letters"))
+    inbox_text = text(signed_in(client, "resident05").get("/letters"))
     log = b" ".join(part.body for part in db.session.query(ContentPart)).decode(errors="ignore")
-    for said in (letters, log):
-        assert ("由居民选上" in said, "商议和投票" in said) == (False, False)
-        assert "由居民议事会表决选上" in said
+    for content in (inbox_text, log):
+        assert ("由居民选上" in content, "商议和投票" in content) == (False, False)
+        assert "由居民议事会表决选上" in content
 
 
 def test_too_dear_is_published_by_a_second_press_that_comes_later(here: Neighbourhood, client) -> None:
-    at, officer = f"/matters/{here.trouble().code}/price", signed_in(client, "officer")
+    url, officer = f"/matters/{here.trouble().code}/price", signed_in(client, "officer")
     officer.confirms = False
-    shown = officer.post(at, data={"price-text": "两万多"})
-    (form,) = (one for one in Page(shown.request.url, 200, shown.text).forms if SEEN in one.offered)
+    preview = officer.post(url, data={"price-text": "两万多"})
+    (form,) = (
+        candidate
+        for candidate in Page(preview.request.url, 200, preview.text).forms
+        if SEEN in candidate.offered
+    )
     here.clock.forward(timedelta(seconds=20))
-    assert officer.post(at, data=form.values).status_code == 303
+    assert officer.post(url, data=form.values).status_code == 303
     assert newest().due_at >= here.now + timedelta(weeks=4)

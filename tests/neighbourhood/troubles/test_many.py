@@ -19,7 +19,7 @@ ADDRESSES = ("/c/FT-LH/matters", "/c/FT-LH/matters?show=open", "/c/FT-LH/matters
 
 
 def test_pages_take_as_many_statements_however_many_there_are(here: Neighbourhood, client) -> None:
-    def asked(address: str) -> int:
+    def count_queries(address: str) -> int:
         client.get(address)
         with counted() as statements:
             assert client.get(address).status_code == 200
@@ -29,19 +29,19 @@ def test_pages_take_as_many_statements_however_many_there_are(here: Neighbourhoo
     first = here.trouble("太吵")
     many(first, 100)
     addresses = (*ADDRESSES, f"/matters/{first.code}")
-    before = [asked(one) for one in addresses]
+    before = [count_queries(url) for url in addresses]
     many(first, 5_000)
-    assert [asked(one) for one in addresses] == before
+    assert [count_queries(url) for url in addresses] == before
 
 
 def test_a_thousand_late_ones_are_passed_on_once_each(here: Neighbourhood, client) -> None:
-    matter = here.trouble()
-    many(matter, 999)
+    report = here.trouble()
+    many(report, 999)
     here.clock.forward(timedelta(days=4))
     db.session.rollback()
     with counted() as statements:
         tick(here.app)
-    told = "SELECT COUNT(*), COUNT(DISTINCT matter_id) FROM matter_turn WHERE act = 'overdue' AND office = 'officer'"
-    assert tuple(db.session.execute(db.text(told)).one()) == (1000, 1000)
+    count_sql = "SELECT COUNT(*), COUNT(DISTINCT matter_id) FROM matter_turn WHERE act = 'overdue' AND office = 'officer'"
+    assert tuple(db.session.execute(db.text(count_sql)).one()) == (1000, 1000)
     assert tick(here.app) == 0
     assert len(statements) < 7_000

@@ -17,14 +17,14 @@ def test_the_next_has_the_same_trouble_in_their_own_right(inside, clock, founded
     visits = Visits(inside, clock)
     at = visits.sends("resident01", NEW, text="路灯不亮").partition("?")[0]
 
-    def code_given(page: Page) -> list[str]:
+    def read_code_and_leave(page: Page) -> list[str]:
         visits.presses("", page, "/leave")
         return re.findall(r"查询码：(\S+)", page.text)
 
-    first = code_given(visits.presses("", at, "/also"))
+    first = read_code_and_leave(visits.presses("", at, "/also"))
     second = visits.presses("", at, "/also")
     assert "提交成功，感谢您的反映" in second.text
-    assert code_given(second) != first
+    assert read_code_and_leave(second) != first
 
 
 def test_a_worker_who_forgets_a_code_stays_signed_in(inside, clock, founded) -> None:

@@ -46,7 +46,7 @@ def test_the_map_is_pressed_and_nothing_is_lost(here: Neighbourhood, client) -> 
     signed_in(client, "resident05")
     map_ = map_queries.in_force(here.founded.community)
     assert map_ is not None
-    area = next(one for one in map_.drawing.areas if one.code == "FT-LH-G2")
+    area = next(candidate for candidate in map_.drawing.areas if candidate.code == "FT-LH-G2")
     per_pixel = map_.drawing.to.width / 288
     press = {"x": round(area.x / per_pixel), "y": round(area.y / per_pixel), "width": 288}
     photo = (BytesIO(picture()), "lamp.jpg")
@@ -93,27 +93,27 @@ ROWS = "事项\t居民怎么说\t责任单位\t哪一级办\t几个工作日\t�
 
 def test_a_new_edition_comes_as_a_table(here: Neighbourhood, client) -> None:
     signed_in(client, "officer")
-    bring = "/c/FT/duties/bring"
-    wrong = client.post(bring, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t市里\t90\t条例\n"})
+    upload_url = "/c/FT/duties/bring"
+    wrong = client.post(upload_url, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t市里\t90\t条例\n"})
     assert wrong.status_code == 422
     assert "只能写：网格、社区、街道、区" in text(wrong)
     assert "1 到 60" in text(wrong)
-    twice = client.post(bring, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t街道\t2\t条例\n" * 2})
+    twice = client.post(upload_url, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t街道\t2\t条例\n" * 2})
     assert "写了两次" in text(twice)
-    good = client.post(bring, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t街道\t2\t条例\n"})
+    good = client.post(upload_url, data={"pasted": ROWS + "路灯不亮\t灯\t城建办\t街道\t2\t条例\n"})
     assert good.status_code == 303
     page = text(client.get("/c/FT-LH/duties"))
     assert "第 2 版" in page
     assert "FT-D1" in page  # the line kept its code
     assert "噪音扰民" not in page
     assert "FT-D4" not in text(client.get("/search?q=噪音扰民"))
-    again = client.post(bring, data={"pasted": client.get("/c/FT/duties.csv").get_data(as_text=True)})
+    again = client.post(upload_url, data={"pasted": client.get("/c/FT/duties.csv").get_data(as_text=True)})
     assert again.status_code == 409
-    assert signed_in(client, "worker1").get(bring).status_code == 403
+    assert signed_in(client, "worker1").get(upload_url).status_code == 403
 
 
 def test_the_database_lets_nobody_else_rate(here: Neighbourhood) -> None:
-    said = {"code": "FT-LH-S1", "place_id": here.founded.community, "word": "good", "at": here.now}
-    other = ServiceRating(person_id=here.as_("neighbour01").id, **said)
+    fields = {"code": "FT-LH-S1", "place_id": here.founded.community, "word": "good", "at": here.now}
+    other = ServiceRating(person_id=here.as_("neighbour01").id, **fields)
     with pytest.raises(IntegrityError, match="service_rating_on_roll refused"), begin_write():
         db.session.add(other)

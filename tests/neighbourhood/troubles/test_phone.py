@@ -22,28 +22,28 @@ KEY = "0123456789abcdef" * 2
 
 
 def test_a_phone_shows_what_nobody_looked_at_only_to_whoever_answers(here: Neighbourhood, client) -> None:
-    matter = here.trouble("垃圾没人收", "", stranger=Stranger())
+    report = here.trouble("垃圾没人收", "", stranger=Stranger())
     for login, reads in (("resident40", True), ("worker9", False), ("contractor1", False)):
         signed_in(client, login)
-        assert ("垃圾没人收" in text(client.get(f"/supervise/matters/{matter.code}"))) is reads, login
+        assert ("垃圾没人收" in text(client.get(f"/supervise/matters/{report.code}"))) is reads, login
 
 
 def test_what_a_phone_sends_twice_is_one_answer(here: Neighbourhood, client) -> None:
-    matter = here.trouble("垃圾没人收")
+    report = here.trouble("垃圾没人收")
     here.trouble("垃圾没人收", "resident06", grid="FT-LH-G2")
     signed_in(client, "resident40")
     page = text(client.get("/supervise"))
     assert "今日巡办" in page
     assert page.count("垃圾堆放") == 1
-    address = f"/supervise/matters/{matter.code}"
+    address = f"/supervise/matters/{report.code}"
     assert "垃圾没人收" in text(client.get(address))
-    read = f"居民反映的{matter.code}已经答复；解决没有解决，由反映人说。"
+    read = f"居民反映的{report.code}已经答复；解决没有解决，由反映人说。"
     entry = {"key": KEY, "written_at": int(here.now.timestamp()), "text": "已经清走", "read": read}
     changed = client.post(address, data={**entry, "read": "别的话"})
     assert (changed.status_code, changed.json) == (409, {"read": [read]})
     for _again in range(2):
-        assert client.post(address, data=entry).json == {"url": f"/matters/{matter.code}"}
-    assert [turn.text for turn in queries.turns(matter.id)] == ["垃圾没人收", "已经清走"]
+        assert client.post(address, data=entry).json == {"url": f"/matters/{report.code}"}
+    assert [turn.text for turn in queries.turns(report.id)] == ["垃圾没人收", "已经清走"]
     late = client.post(address, data={**entry, "key": KEY[::-1]})
     assert late.status_code == 409
     assert "现在不由您办理" in text(client.get(address))
@@ -51,7 +51,7 @@ def test_what_a_phone_sends_twice_is_one_answer(here: Neighbourhood, client) -> 
 
 @pytest.mark.browser
 def test_without_a_connection(here: Neighbourhood, page: Page) -> None:
-    matter = here.trouble("垃圾没人收")
+    report = here.trouble("垃圾没人收")
     db.session.rollback()
     page.set_viewport_size({"width": 390, "height": 844})
     page.goto("/sign-in?next=/supervise")
@@ -67,14 +67,14 @@ def test_without_a_connection(here: Neighbourhood, page: Page) -> None:
     page.get_by_text("等有网络时自动发出").wait_for()
     page.context.set_offline(False)
     page.get_by_text("已经收到").wait_for()
-    assert here.read(matter).state == "answered"
+    assert here.read(report).state == "answered"
 
 
 @pytest.mark.browser
 def test_the_phone_tells_where(here: Neighbourhood, page: Page) -> None:
     map_ = map_queries.in_force(here.founded.community)
     assert map_ is not None
-    area = next(one for one in map_.drawing.areas if one.code == "FT-LH-G3")
+    area = next(candidate for candidate in map_.drawing.areas if candidate.code == "FT-LH-G3")
     lon, lat = map_.drawing.to.position(area.x, area.y)
     db.session.rollback()
     page.context.grant_permissions(["geolocation"])

@@ -30,7 +30,7 @@ def visits(here: Neighbourhood) -> Visits:
 def raised(here: Neighbourhood, text: str = "井盖缺失") -> Matter:
     """More report what one has, until they are five: the signal."""
     more = (here.read(here.trouble(text, f"resident{number:02d}")) for number in (7, 9, 11, 13))
-    return queries.by_id(next(one.signal_id for one in more if one.signal_id))
+    return queries.by_id(next(report.signal_id for report in more if report.signal_id))
 
 
 def is_asked(here: Neighbourhood, visits: Visits, signal: Matter, who: str) -> None:
@@ -74,9 +74,9 @@ def test_a_neighbour_joins_a_signal_with_one_press(here: Neighbourhood, visits: 
 
 
 def test_a_worker_who_joined_a_matter_is_not_told_to_answer_it(here: Neighbourhood, visits: Visits) -> None:
-    at = f"/matters/{here.trouble('井盖缺失').code}"
-    visits.sends("worker2", f"{at}/also")
-    assert [who for who in ("worker1", "worker2") if at in visits.opens(who, "/desk").html] == ["worker1"]
+    url = f"/matters/{here.trouble('井盖缺失').code}"
+    visits.sends("worker2", f"{url}/also")
+    assert [who for who in ("worker1", "worker2") if url in visits.opens(who, "/desk").html] == ["worker1"]
 
 
 def with_unseen_words(here: Neighbourhood) -> Matter:
@@ -88,11 +88,11 @@ def with_unseen_words(here: Neighbourhood) -> Matter:
 def test_a_look_at_a_signal_shows_the_words_it_gathered_and_joining_it_does_not(
     here: Neighbourhood, visits: Visits
 ) -> None:
-    at = f"/matters/{with_unseen_words(here).code}"
-    assert "三栋门口" not in visits.presses("", at, "/also").text + visits.sees("resident07", at)
-    assert "三栋门口" in visits.sees("worker1", at)
-    assert "还没有公开" not in visits.presses("worker1", at, "/show").text
-    assert "三栋门口" in visits.sees("resident20", at)
+    url = f"/matters/{with_unseen_words(here).code}"
+    assert "三栋门口" not in visits.presses("", url, "/also").text + visits.sees("resident07", url)
+    assert "三栋门口" in visits.sees("worker1", url)
+    assert "还没有公开" not in visits.presses("worker1", url, "/show").text
+    assert "三栋门口" in visits.sees("resident20", url)
 
 
 def test_an_answer_shows_the_words_that_its_page_and_the_phone_showed(
@@ -115,8 +115,10 @@ def test_a_proposal_takes_each_public_report_once_and_none_unseen_or_hidden(here
     rude = queries.turns(here.trouble("井盖缺失，都怪老王", "resident07").id)[0].id
     ground = next(iter(GROUNDS))
     with begin_write() as now:
-        words = db.session.scalars(db.select(Contribution).filter_by(kind="matter", said_id=rude)).one()
-        review_actions.report(here.as_("resident30"), words, ground, "骂人", now)
+        contribution = db.session.scalars(
+            db.select(Contribution).filter_by(kind="matter", said_id=rude)
+        ).one()
+        review_actions.report(here.as_("resident30"), contribution, ground, "骂人", now)
     with begin_write() as now:
         review = db.session.scalars(db.select(WordsReview)).one()
         review_actions.decide(here.as_("moderator"), review, True, ground, "点名指责邻居", now)
@@ -173,14 +175,14 @@ def test_what_is_sorted_by_hand_counts_and_so_does_what_came_before_a_new_editio
 
 def test_who_holds_a_signal_sees_where_each_report_was_marked(here: Neighbourhood, visits: Visits) -> None:
     for number in range(5):
-        there = {"text": "井盖缺失", "lon": str(114_503_000 + number), "lat": "21906500"}
-        visits.sends(f"resident1{number}", "/c/FT-LH/matters/new", **there)
+        fields = {"text": "井盖缺失", "lon": str(114_503_000 + number), "lat": "21906500"}
+        visits.sends(f"resident1{number}", "/c/FT-LH/matters/new", **fields)
     assert visits.opens("worker1", "/matters/FT-LH-M6").html.count('class="map-dot"') == 5
 
 
 @pytest.mark.each_database
 def test_a_hidden_report_is_in_no_figure_unless_a_neighbour_has_the_same(here: Neighbourhood) -> None:
-    def reported() -> int:
+    def count_reports() -> int:
         db.session.rollback()
         counted = indicators.of_year(2026)[0].figures.counts["of_matters_solved"]
         assert f"居民反映过 {counted} 件事" in Visits(here.app, here.clock).sees("", "/c/FT-LH/matters")
@@ -189,16 +191,16 @@ def test_a_hidden_report_is_in_no_figure_unless_a_neighbour_has_the_same(here: N
     here.begin().trouble()
     advert = here.trouble("低价装修，欢迎来店", "resident07")
     with begin_write() as now:
-        said = {"kind": "matter", "said_id": queries.turns(advert.id)[0].id}
-        words = db.session.scalars(db.select(Contribution).filter_by(**said)).one()
-        review_actions.report(here.as_("resident30"), words, "advertising", "广告", now)
-    assert reported() == 2
+        filters = {"kind": "matter", "said_id": queries.turns(advert.id)[0].id}
+        contribution = db.session.scalars(db.select(Contribution).filter_by(**filters)).one()
+        review_actions.report(here.as_("resident30"), contribution, "advertising", "广告", now)
+    assert count_reports() == 2
     with begin_write() as now:
         review = db.session.scalars(db.select(WordsReview)).one()
         review_actions.decide(here.as_("moderator"), review, True, "advertising", "是广告", now)
-    assert reported() == 1
+    assert count_reports() == 1
     Visits(here.app, here.clock).sends("resident08", f"/matters/{advert.code}/also")
-    assert reported() == 2
+    assert count_reports() == 2
 
 
 def test_the_fifth_counts_when_an_office_joins_their_words(here: Neighbourhood, visits: Visits) -> None:
@@ -210,9 +212,9 @@ def test_the_fifth_counts_when_an_office_joins_their_words(here: Neighbourhood, 
 
 def test_who_is_named_for_a_signal_of_a_grids_duty_is_asked(here: Neighbourhood, visits: Visits) -> None:
     here.trouble("垃圾没人收")
-    at = f"/matters/{raised(here, '垃圾没人收').code}"
-    assert here.as_("officer").name in visits.sees("", at)
-    assert all(at in visits.opens(who, "/desk").html for who in ("worker1", "officer"))
+    url = f"/matters/{raised(here, '垃圾没人收').code}"
+    assert here.as_("officer").name in visits.sees("", url)
+    assert all(url in visits.opens(who, "/desk").html for who in ("worker1", "officer"))
 
 
 def test_a_signal_is_not_left_with_an_office_that_reported_it(here: Neighbourhood, visits: Visits) -> None:
@@ -226,5 +228,5 @@ def test_a_signal_is_not_left_with_an_office_that_reported_it(here: Neighbourhoo
 def test_a_signal_asks_no_help_of_an_office_that_reported_it(here: Neighbourhood, visits: Visits) -> None:
     for who in ("resident05", "officer", "officer2"):
         here.trouble("垃圾没人收", who)
-    at = f"/matters/{raised(here, '垃圾没人收').code}"
-    assert at in visits.opens("district", "/desk").html
+    url = f"/matters/{raised(here, '垃圾没人收').code}"
+    assert url in visits.opens("district", "/desk").html

@@ -47,39 +47,39 @@ WHY = {
 
 
 def ordered(here: Neighbourhood, client, **more: str) -> Matter:
-    matter = here.trouble("井盖没了", grid="FT-LH-G2")
-    sent = signed_in(client, "officer").post(f"/matters/{matter.code}/urgent", data={**WHY, **more})
+    report = here.trouble("井盖没了", grid="FT-LH-G2")
+    sent = signed_in(client, "officer").post(f"/matters/{report.code}/urgent", data={**WHY, **more})
     assert sent.status_code == 303, text(sent)
-    return here.read(matter)
+    return here.read(report)
 
 
-def ratify(here: Neighbourhood, matter: Matter, choice: str) -> str:
-    assert matter.proposal_id is not None
+def ratify(here: Neighbourhood, report: Matter, choice: str) -> str:
+    assert report.proposal_id is not None
     (due,) = cycle_hooks.list_due_motions("proposal.ratify", here.founded.community, here.now)
-    assert due.subject.id == matter.proposal_id
+    assert due.subject.id == report.proposal_id
     with begin_write() as now:
         moderator = here.as_("moderator")
-        cycle_hooks.apply_motion_decision("proposal.ratify", matter.proposal_id, choice, moderator, now)
-    return by_id(matter.proposal_id).state
+        cycle_hooks.apply_motion_decision("proposal.ratify", report.proposal_id, choice, moderator, now)
+    return by_id(report.proposal_id).state
 
 
 @pytest.mark.each_database
 def test_a_day_on_notice_then_built_and_ratified(here: Neighbourhood, client, tmp_path, capsys) -> None:
     here.begin()
     reserve = funds.balance(here.cycle_id, "urgent_reserve")
-    matter = ordered(here, client)
-    assert matter.state == "proposed"
-    code = by_id(matter.proposal_id or 0).code
+    report = ordered(here, client)
+    assert report.state == "proposed"
+    code = by_id(report.proposal_id or 0).code
     assert "应急立项公示" in text(client.get(f"/proposals/{code}"))
-    asked = db.select(Letter.msgid).where(Letter.person_id == here.as_("council01").id)
-    assert any("下次议事会要决定是否追认" in msgid for msgid in db.session.scalars(asked))
+    query = db.select(Letter.msgid).where(Letter.person_id == here.as_("council01").id)
+    assert any("下次议事会要决定是否追认" in msgid for msgid in db.session.scalars(query))
     assert funds.balance(here.cycle_id, "urgent_reserve") == reserve
     here.pass_days(8)
-    assert here.read(matter).state == "built"
+    assert here.read(report).state == "built"
     project = projects.project(code)
     assert project.author_id == here.as_("worker1").id  # the officer procures it, as always
     assert reserve - funds.balance(here.cycle_id, "urgent_reserve") == project.approved
-    assert ratify(here, here.read(matter), "carry") == "ratified"
+    assert ratify(here, here.read(report), "carry") == "ratified"
     assert "没有追认" not in text(client.get("/"))
     assert examined.findings() == []
     sign_due(here.app)
@@ -90,10 +90,10 @@ def test_a_day_on_notice_then_built_and_ratified(here: Neighbourhood, client, tm
 
 def test_what_is_not_ratified_stands_on_the_home_page(here: Neighbourhood, client) -> None:
     here.begin()
-    matter = ordered(here, client)
+    report = ordered(here, client)
     here.pass_days(8)
-    assert ratify(here, matter, "lose") == "not_ratified"
-    carrier = by_id(matter.proposal_id or 0).author_id
+    assert ratify(here, report, "lose") == "not_ratified"
+    carrier = by_id(report.proposal_id or 0).author_id
     assert db.session.scalars(select(Letter.person_id).where(Letter.msgid == NOT_RATIFIED)).all() == [carrier]
     home = text(client.get("/"))
     assert "应急立项，没有追认" in home
@@ -107,8 +107,8 @@ def test_what_is_not_ratified_stands_on_the_home_page(here: Neighbourhood, clien
 
 def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
     here.begin()
-    matter = ordered(here, client)
-    proposal = by_id(matter.proposal_id or 0)
+    report = ordered(here, client)
+    proposal = by_id(report.proposal_id or 0)
     notice = type("Notice", (), {"kind": "E8", "code": f"{here.cycle.code}-E8"})
     posted = notices.newest(proposal.id, "E8")
     assert posted is not None
@@ -121,7 +121,7 @@ def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
             "proposal", proposal.id, notice, "substance", here.as_("officer2"), now
         )
     assert by_code(proposal.code).state == "withdrawn"
-    assert here.read(matter).state == "dispatched"
+    assert here.read(report).state == "dispatched"
     page = client.get(f"/proposals/{proposal.code}").text
     assert "异议成立，立项作废" in page
     assert "提案人撤回" not in page
@@ -129,27 +129,27 @@ def test_an_upheld_objection_stops_it(here: Neighbourhood, client) -> None:
 
 def test_within_the_reserve_by_the_sub_district_alone(here: Neighbourhood, client) -> None:
     here.begin()
-    matter = here.trouble("井盖没了")
-    address = f"/matters/{matter.code}/urgent"
+    report = here.trouble("井盖没了")
+    address = f"/matters/{report.code}/urgent"
     dear = signed_in(client, "officer").post(address, data={**WHY, "urgent-estimate": "150000"})
     assert dear.status_code == 409
     assert "应急预备金还有" in text(dear)
     assert signed_in(client, "worker1").post(address, data=WHY).status_code == 403
-    assert queries.matter(matter.code).state == "dispatched"
+    assert queries.matter(report.code).state == "dispatched"
 
 
 def test_the_reserve_pays_for_nothing_else(here: Neighbourhood) -> None:
     here.begin()
-    waits = here.draft()
-    said = (waits, waits.estimate, "", here.as_("officer"))
+    draft = here.draft()
+    args = (draft, draft.estimate, "", here.as_("officer"))
     with pytest.raises(IntegrityError, match="posting_urgent refused"), begin_write() as now:
-        project_actions.bear(*said, now, urgent=True)
+        project_actions.bear(*args, now, urgent=True)
 
 
 def on_notice(here: Neighbourhood, client) -> tuple[Matter, Proposal, Objecting]:
     here.begin()
-    matter = ordered(here, client)
-    return matter, by_id(matter.proposal_id or 0), Objecting(here)
+    report = ordered(here, client)
+    return report, by_id(report.proposal_id or 0), Objecting(here)
 
 
 def test_the_council_is_asked_once_the_notice_is_over(here: Neighbourhood, client) -> None:
@@ -180,10 +180,10 @@ def test_the_council_is_not_asked_while_an_outage_has_yet_to_lengthen_the_notice
 
 def test_a_second_objection_is_upheld_as_the_first(here: Neighbourhood, client) -> None:
     _, proposal, visits = on_notice(here, client)
-    made = [
+    objection_urls = [
         visits.objects(who, newest(proposal, "E8"), proposal.code) for who in ("resident02", "resident03")
     ]
-    for at in made:
+    for at in objection_urls:
         visits.decides(visits.takes_up(at))
         assert "这件异议成立" in visits.sees("", at)
     assert by_id(proposal.id).state == "withdrawn"
@@ -197,21 +197,21 @@ def decided_early(here: Neighbourhood, proposal: Proposal, carried: bool) -> Non
 
 @pytest.mark.parametrize("carried", [True, False])
 def test_an_objection_is_upheld_whatever_the_council_has_said(here: Neighbourhood, client, carried) -> None:
-    matter, proposal, visits = on_notice(here, client)
+    report, proposal, visits = on_notice(here, client)
     at = visits.takes_up(visits.objects("resident02", newest(proposal, "E8"), proposal.code))
     decided_early(here, proposal, carried)
     visits.decides(at)
     here.pass_days(8)
     assert "异议成立，立项作废" in visits.sees("", f"/proposals/{proposal.code}")
-    assert here.read(matter).state == "dispatched"
+    assert here.read(report).state == "dispatched"
 
 
 def test_no_project_comes_of_what_the_council_has_refused(here: Neighbourhood, client) -> None:
-    matter, proposal, _ = on_notice(here, client)
+    report, proposal, _ = on_notice(here, client)
     reserve = funds.balance(here.cycle_id, "urgent_reserve")
     decided_early(here, proposal, False)
     here.pass_days(8)
-    assert here.read(matter).state == "dispatched"
+    assert here.read(report).state == "dispatched"
     assert funds.balance(here.cycle_id, "urgent_reserve") == reserve
 
 
@@ -219,8 +219,8 @@ def test_a_letter_found_after_the_project_was_born_is_no_objection(here: Neighbo
     _, proposal, visits = on_notice(here, client)
     here.pass_days(8)
     assert "请按信访来信登记" in visits.letter(newest(proposal, "E8"), proposal.code, 409)
-    told = [e.sentence for e in notices.entries_of(here.cycle.ref) if e.kind == "notice.unconfirmed"]
-    assert told[-1].endswith("之后找到的来信按信访来信答复。")
+    sentences = [e.sentence for e in notices.entries_of(here.cycle.ref) if e.kind == "notice.unconfirmed"]
+    assert sentences[-1].endswith("之后找到的来信按信访来信答复。")
 
 
 def letter_taken_late(here: Neighbourhood, proposal: Proposal) -> str:
@@ -302,13 +302,13 @@ def test_it_is_not_among_the_proposals_received(here: Neighbourhood, client) -> 
 
 def test_nobody_is_told_that_residents_chose_it(here: Neighbourhood, client) -> None:
     here.begin()
-    matter = ordered(here, client)
+    report = ordered(here, client)
     here.pass_days(8)
-    letters = select(Letter.msgid).where(Letter.person_id == matter.reporter_id).order_by(Letter.id)
-    closed = next(one for one in notices.entries_of(matter.ref) if one.kind == "matter.closed")
-    for told in (db.session.scalars(letters).all()[-1], closed.sentence):
-        assert "按应急立项" in told
-    page = text(client.get(f"/matters/{matter.code}"))
+    query = select(Letter.msgid).where(Letter.person_id == report.reporter_id).order_by(Letter.id)
+    closed = next(entry for entry in notices.entries_of(report.ref) if entry.kind == "matter.closed")
+    for message in (db.session.scalars(query).all()[-1], closed.sentence):
+        assert "按应急立项" in message
+    page = text(client.get(f"/matters/{report.code}"))
     assert ("已经立项" in page, "居民选上" in page) == (True, False)
 
 
@@ -317,10 +317,10 @@ def test_nobody_is_promised_one_day_where_the_notice_runs_longer(here: Neighbour
     offered = text(signed_in(client, "officer").get(f"/matters/{here.trouble('路灯不亮').code}"))
     ordered(here, client)
     notice = text(client.get(f"/notices/{here.cycle.code}-E8"))
-    asked = select(Letter.msgid).where(Letter.person_id == here.as_("worker1").id)
-    letters = "".join(db.session.scalars(asked))
+    query = select(Letter.msgid).where(Letter.person_id == here.as_("worker1").id)
+    messages = "".join(db.session.scalars(query))
     assert "公示 5 个工作日" in notice
-    assert [("公示期满" in said, "公示一天" in said) for said in (offered, notice, letters)] == [
+    assert [("公示期满" in content, "公示一天" in content) for content in (offered, notice, messages)] == [
         (True, False)
     ] * 3
 

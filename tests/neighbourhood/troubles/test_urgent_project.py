@@ -30,10 +30,10 @@ TO_PROJECT = f'href="/projects/{CODE}"'
 def born(here: Neighbourhood, client):
     """The matter of an urgent project whose notice is over."""
     here.begin()
-    matter = ordered(here, client)
+    report = ordered(here, client)
     here.pass_days(8)
     here.code = CODE
-    return here.read(matter)
+    return here.read(report)
 
 
 def test_open_data_says_what_and_where_it_is(born, here: Neighbourhood, client) -> None:
@@ -68,9 +68,9 @@ def test_its_page_names_who_carries_it_and_asks_for_no_seconds(here: Neighbourho
 
 
 def test_nothing_about_its_project_says_that_residents_voted(born, here: Neighbourhood, client) -> None:
-    told = [text(client.get(f"/c/FT-LH/2026/{page}")) for page in ("projects", "money")]
-    told += [*CHECKS.values(), *(look.text for look in acceptance.listed("works", ()))]
-    assert [one for one in told if "居民表决" in one or "居民选出" in one] == []
+    texts = [text(client.get(f"/c/FT-LH/2026/{page}")) for page in ("projects", "money")]
+    texts += [*CHECKS.values(), *(look.text for look in acceptance.listed("works", ()))]
+    assert [content for content in texts if "居民表决" in content or "居民选出" in content] == []
 
 
 def test_judged_unsolved_it_is_asked_of_who_reported_it_and_not_of_its_worker(
@@ -118,11 +118,11 @@ def test_judged_unsolved_it_is_not_asked_of_who_closed_their_account(
     here: Neighbourhood, client, neighbour: str, asked: str
 ) -> None:
     here.begin()
-    matter = here.trouble("井盖没了", grid="FT-LH-G2")
+    report = here.trouble("井盖没了", grid="FT-LH-G2")
     if neighbour:
         with begin_write() as now:
-            actions.join_in(here.as_(neighbour), matter, now)
-    Visits(here.app, here.clock).sends("officer", f"/matters/{matter.code}/urgent", **WHY)
+            actions.join_in(here.as_(neighbour), report, now)
+    Visits(here.app, here.clock).sends("officer", f"/matters/{report.code}/urgent", **WHY)
     here.pass_days(8)
     with begin_write() as now:
         own_data.close_account(here.as_("resident05"), now)

@@ -29,10 +29,10 @@ pytestmark = [pytest.mark.founded, pytest.mark.database_specific]
 
 def opened(works: Watched, **more: object) -> Audit:
     today = works.today()
-    given = {"since": today - timedelta(days=300), "until": today, "ends": today + timedelta(days=60), **more}
+    dates = {"since": today - timedelta(days=300), "until": today, "ends": today + timedelta(days=60), **more}
     with begin_write() as now:
         return actions.open_audit(
-            works.as_("auditor"), works.founded.place(), "合同抽查", "合同有没有拆分？", **given, now=now
+            works.as_("auditor"), works.founded.place(), "合同抽查", "合同有没有拆分？", **dates, now=now
         )
 
 
@@ -91,23 +91,23 @@ def test_who_handles_a_place_does_not_audit_it(works: Watched) -> None:
 def test_masks_are_lifted_only_within_an_audit(works: Watched) -> None:
     who, place = works.as_("auditor"), works.founded.place()
     person = works.person("resident05")
-    looked = (who, place, person, "核对合同")
-    assert refusal(unmask_actions.unmask_person, *looked) == "out_of_term"
+    arguments = (who, place, person, "核对合同")
+    assert refusal(unmask_actions.unmask_person, *arguments) == "out_of_term"
     audit = opened(works)
     with begin_write() as now:
-        assert unmask_actions.unmask_person(*looked, now)
+        assert unmask_actions.unmask_person(*arguments, now)
     assert queries.unmaskings(audit.id) == 1
     other = db.session.get_one(Place, works.founded.other)
     assert refusal(unmask_actions.unmask_person, who, other, person, "别处") == "out_of_term"
     works.pass_days(61)
-    assert refusal(unmask_actions.unmask_person, *looked) == "out_of_term"
+    assert refusal(unmask_actions.unmask_person, *arguments) == "out_of_term"
     with begin_write() as now:
         actions.extend(who, queries.audit(audit.code), works.today() + timedelta(days=9), now)
     with begin_write() as now:
-        assert unmask_actions.unmask_person(*looked, now)
+        assert unmask_actions.unmask_person(*arguments, now)
     with begin_write() as now:
         actions.end(who, queries.audit(audit.code), "人手不够", now)
-    assert refusal(unmask_actions.unmask_person, *looked) == "out_of_term"
+    assert refusal(unmask_actions.unmask_person, *arguments) == "out_of_term"
     assert json.loads(part("audit.ended", "facts"))["unmasked"] == 2
 
 
@@ -143,8 +143,8 @@ def test_an_audit_from_beginning_to_end(works: Watched) -> None:
     code = audit.code
     with begin_write() as now:
         sample = sample_actions.sample(who, queries.audit(code), "notices", 1, now)
-    known = json.loads(part("audit.sampled", "facts"))
-    assert set(known) == {"audit", "number", "population", "size", "what", "digest", "commitment"}
+    sample_facts = json.loads(part("audit.sampled", "facts"))
+    assert set(sample_facts) == {"audit", "number", "population", "size", "what", "digest", "commitment"}
     committed = json.loads(part("audit.opened", "facts"))["commitment"]
     assert refusal(actions.hear, who, queries.audit(code), "草稿") == "needs_paper"
     assert refusal(
@@ -170,27 +170,28 @@ def test_an_audit_from_beginning_to_end(works: Watched) -> None:
         actions.report(who, queries.audit(code), "报告：合同缺附件，已补。", now)
     assert part("audit.reported", "report") == "报告：合同缺附件，已补。"
     assert part("audit.reported", "response-1") == "附件已经补上。"
-    told = json.loads(part("audit.reported", "facts"))
-    assert [f["finding"] for f in told["findings"]] == [raised]
-    secret = bytes.fromhex(told["secret"])
-    assert known["commitment"] == committed == sha256(secret).hexdigest()
-    _redrawn(told["samples"][0], secret, known["digest"], sample.number)
+    report_facts = json.loads(part("audit.reported", "facts"))
+    assert [f["finding"] for f in report_facts["findings"]] == [raised]
+    secret = bytes.fromhex(report_facts["secret"])
+    assert sample_facts["commitment"] == committed == sha256(secret).hexdigest()
+    _redrawn(report_facts["samples"][0], secret, sample_facts["digest"], sample.number)
     _looked_at_again(works, code, raised)
 
 
-def _redrawn(told: dict, secret: bytes, digest: str, number: int) -> None:
+def _redrawn(sample: dict, secret: bytes, digest: str, number: int) -> None:
     """A stranger draws the sample again by the recipe on the audit's page, with nothing but a hash function."""
-    population = canonical.sha256_of(sorted(told["codes"]))
-    mixed = sha256(secret + bytes.fromhex(told["log_root"])).digest()
+    population = canonical.sha256_of(sorted(sample["codes"]))
+    mixed = sha256(secret + bytes.fromhex(sample["log_root"])).digest()
     seed = sha256(population + mixed + b"\x00" + bytes([len(str(number))]) + str(number).encode()).digest()
-    assert seed.hex() == told["seed"]
-    chosen = [item["code"] for item in told["drawn"]]
+    assert seed.hex() == sample["seed"]
+    chosen = [item["code"] for item in sample["drawn"]]
     assert (
-        sorted(told["codes"], key=lambda code: sha256(seed + code.encode()).digest())[: len(chosen)] == chosen
+        sorted(sample["codes"], key=lambda code: sha256(seed + code.encode()).digest())[: len(chosen)]
+        == chosen
     )
-    salt = bytes.fromhex(told["salt"])
+    salt = bytes.fromhex(sample["salt"])
     assert rules.sample_digest(salt, population, seed, chosen).hex() == digest
-    assert canonical.sha256_of(sorted(told["codes"])).hex() == told["population"]
+    assert canonical.sha256_of(sorted(sample["codes"])).hex() == sample["population"]
 
 
 def _looked_at_again(works: Watched, code: str, raised: str) -> None:
@@ -205,17 +206,17 @@ def _looked_at_again(works: Watched, code: str, raised: str) -> None:
         finding_actions.close(who, finding, "看过", now)
     assert refusal(follow_up_actions.set_follow_up, who, audit, finding, works.today()) == "follow_date"
     with begin_write() as now:
-        look = follow_up_actions.set_follow_up(who, audit, finding, soon, now)
-        number = look.id
+        follow_up = follow_up_actions.set_follow_up(who, audit, finding, soon, now)
+        number = follow_up.id
     early = (who, audit, queries.follow_ups(audit.id)[0], "kept", "还在")
     assert refusal(follow_up_actions.follow_up, *early) == "follow_early"
     works.pass_days(5)
     tick(app)
     db.session.rollback()
-    (look,) = queries.follow_ups(audit.id)
-    assert look.reminded_at is not None
+    (follow_up,) = queries.follow_ups(audit.id)
+    assert follow_up.reminded_at is not None
     with begin_write() as now:
-        follow_up_actions.follow_up(who, audit, look, "relapsed", "附件又不见了", now)
+        follow_up_actions.follow_up(who, audit, follow_up, "relapsed", "附件又不见了", now)
     assert json.loads(part("audit.followed_up", "facts"))["outcome"] == "relapsed"
     assert (
         refusal(follow_up_actions.follow_up, who, audit, queries.follow_ups(audit.id)[0], "kept", "x")

@@ -68,10 +68,10 @@ def test_two_contracts_of_one_number_are_two_in_the_sample_and_in_the_report(wor
     first, second = sorted(item.code for item in queries.items(audit.id))
     assert second == f"{first}#2"
     visits.sends("auditor", f"{at}/samples", what="contracts", size="1")  # one of them again
-    for item in [(one.sample, one.rank) for one in queries.items(audit.id)]:
+    for item in [(sampled.sample, sampled.rank) for sampled in queries.items(audit.id)]:
         with begin_write() as now:
-            seen = (works.as_("auditor"), audit, "合同", "没有签字", now)
-            sample_actions.write_paper(*seen, item=item, outcome="exception")
+            arguments = (works.as_("auditor"), audit, "合同", "没有签字", now)
+            sample_actions.write_paper(*arguments, item=item, outcome="exception")
     visits.presses("auditor", at, "/hear", draft="初稿")
     visits.presses("officer", at, "/respond", text="同意")
     visits.presses("auditor", at, "/report", report="合同没有签字")
@@ -97,24 +97,24 @@ def test_each_further_look_stays_with_its_finding(works: Watched) -> None:
     audit, who = opened(works), works.as_("auditor")
     visits, at = Visits(works.app, works.clock), f"/audits/{audit.code}"
     with begin_write() as now:
-        made = [findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now) for _ in range(3)]
-        findings.drop(who, made.pop(), "看错了", now)
-        for one in made:
-            findings.answer(works.as_("worker1"), one, "已补", now)
-            findings.close(who, one, "", now)
-    first, second = (f"/follow-ups/{one.code}" for one in made)
+        raised = [findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now) for _ in range(3)]
+        findings.drop(who, raised.pop(), "看错了", now)
+        for target in raised:
+            findings.answer(works.as_("worker1"), target, "已补", now)
+            findings.close(who, target, "", now)
+    first, second = (f"/follow-ups/{finding.code}" for finding in raised)
     stale = visits.opens("auditor", at)
     assert stale.html.count("/follow-ups/") == 2  # none for what was taken back
     assert visits.presses("auditor", at, second, 422, due="").text.count("请修改以下内容") == 1
     assert visits.presses("auditor", at, second, 422, due=day(works, 0)).text.count("要在将来") == 1
-    for one in (first, second):
-        visits.presses("auditor", at, one, due=day(works, 1))
+    for target in (first, second):
+        visits.presses("auditor", at, target, due=day(works, 1))
     assert "已经定了" in visits.presses("auditor", stale, first, 409, due=day(works, 2)).text
     assert "该做后续检查" not in visits.sees("auditor", "/desk")
     visits.days(1)
     assert "到了后续检查的日期" in visits.sees("auditor", "/letters")
     assert "2条发现事项该做后续检查" in visits.sees("auditor", "/desk")
-    look, other = (f"/looks/{one.id}" for one in queries.follow_ups(audit.id))
+    look, other = (f"/looks/{follow_up.id}" for follow_up in queries.follow_ups(audit.id))
     stale = visits.opens("auditor", at)
     assert (
         visits.presses("auditor", at, look, 422, text="附件还在").form(look).values["text"].strip()
@@ -134,10 +134,10 @@ def test_who_came_to_handle_the_place_is_not_asked_to_look_again(works: Watched)
     visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
     who = works.as_("auditor")
     with begin_write() as now:
-        one = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
-        findings.answer(works.as_("worker1"), one, "已补", now)
-        findings.close(who, one, "", now)
-    visits.presses("auditor", at, f"/follow-ups/{one.code}", due=day(works, 1))
+        finding = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
+        findings.answer(works.as_("worker1"), finding, "已补", now)
+        findings.close(who, finding, "", now)
+    visits.presses("auditor", at, f"/follow-ups/{finding.code}", due=day(works, 1))
     visits.days(1)
     assert "该做后续检查" in visits.sees("auditor", "/desk")
     with begin_write() as now:
@@ -152,10 +152,10 @@ def test_only_who_may_look_again_is_reminded(works: Watched, handles: bool) -> N
     visits, at = Visits(works.app, works.clock), f"/audits/{opened(works).code}"
     who = works.as_("auditor")
     with begin_write() as now:
-        one = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
-        findings.answer(works.as_("worker1"), one, "已补", now)
-        findings.close(who, one, "", now)
-    visits.presses("auditor", at, f"/follow-ups/{one.code}", due=day(works, 1))
+        finding = findings.raise_finding(who, works.cycle.subject, "note", "缺附件", now)
+        findings.answer(works.as_("worker1"), finding, "已补", now)
+        findings.close(who, finding, "", now)
+    visits.presses("auditor", at, f"/follow-ups/{finding.code}", due=day(works, 1))
     if handles:
         with begin_write() as now:
             add_role_holding(

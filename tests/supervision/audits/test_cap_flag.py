@@ -18,10 +18,10 @@ pytestmark = pytest.mark.founded
 
 
 def test_a_proposal_that_was_withdrawn_and_made_anew_is_one_work(works: Watched) -> None:
-    words, here = replace(TEXT, estimate=Money.yuan(197_000)), [works.cycle.path]
-    first = works.submitted(words)
-    works.submitted(words)
-    assert len(flag_queries.near_cap(here, supervision.packs(here))) == 2
+    text, paths = replace(TEXT, estimate=Money.yuan(197_000)), [works.cycle.path]
+    first = works.submitted(text)
+    works.submitted(text)
+    assert len(flag_queries.near_cap(paths, supervision.packs(paths))) == 2
     with begin_write() as now:
         actions.withdraw(works.as_("resident01"), first, now)
-    assert flag_queries.near_cap(here, supervision.packs(here)) == []
+    assert flag_queries.near_cap(paths, supervision.packs(paths)) == []

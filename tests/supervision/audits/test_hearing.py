@@ -26,8 +26,8 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 def test_an_audit_of_a_district_hears_the_offices_below_and_waits_for_all(works: Watched) -> None:
     visits, today = Visits(works.app, works.clock), works.today()
     term = {"since": today - timedelta(days=9), "until": today, "ends": today + timedelta(days=60)}
-    said = {"place": "QH", "title": "全区抽查", "questions": "有没有拆分？"}
-    at = visits.sends("auditor", "/audits/new", **said, **{k: v.isoformat() for k, v in term.items()})
+    fields = {"place": "QH", "title": "全区抽查", "questions": "有没有拆分？"}
+    at = visits.sends("auditor", "/audits/new", **fields, **{k: v.isoformat() for k, v in term.items()})
     visits.presses("auditor", at, "/hear", draft="莲花社区拆分了合同")
     for who in ("officer", "worker1"):
         assert "征求您的意见" in visits.sees(who, "/letters")
@@ -55,8 +55,8 @@ def test_an_outage_takes_nothing_of_the_time_to_answer(works: Watched) -> None:
     assert "期限还要顺延" in visits.sees("officer", at)
     for who in ("officer", "auditor"):
         assert last_minute(first) not in visits.sees(who, at)
-    said = visits.presses("officer", at, "/respond", 409, text="没有拆分").text
-    assert ("定下以后才能办" in said, "没有拆分" in said) == (True, True)
+    page_text = visits.presses("officer", at, "/respond", 409, text="没有拆分").text
+    assert ("定下以后才能办" in page_text, "没有拆分" in page_text) == (True, True)
     outages.look(served=True)
     early = Visits(works.app, works.clock).presses("auditor", at, "/report", 409, report="拆分了").text
     tick(works.app)

@@ -149,7 +149,7 @@ def test_participation_is_counted_only_after_the_round_closes(inside, clock, fou
     assert not re.search("sealed_ballot|cast_vote_record|paper_entry", " ".join(statements))
     assert Share(code, "web", 2, 3) in set(records.nights) & set(records.bursts)
     assert Share(code, "paper", 1, 4) in records.channels
-    assert [one[:4] for one in records.assisted] == [(code, "paper", 1, 4)]
+    assert [share[:4] for share in records.assisted] == [(code, "paper", 1, 4)]
     assert sum(cell.part for cell in records.grids if cell.topic == "turnout") == 4
 
 
@@ -158,8 +158,8 @@ def test_the_scheduler_hashes_older_photos_and_skips_lost_ones(works, inside):
     place = works.founded.place()
     with begin_write() as now:
         kept, lost = (
-            files.attach_file(works.as_("worker1"), one, None, place.id, place.path, "坡道", now)
-            for one in uploads
+            files.attach_file(works.as_("worker1"), upload, None, place.id, place.path, "坡道", now)
+            for upload in uploads
         )
         at_upload, kept.perceptual_hash, lost.perceptual_hash = kept.perceptual_hash, None, None
     storage.discard(lost.token)

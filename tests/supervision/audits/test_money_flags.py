@@ -28,16 +28,16 @@ def code(n: int) -> str:
 
 def invited(n: int, quotes: Quotes) -> list[Bid]:
     """One invitation, won by the lowest."""
-    winner = min(quotes, key=lambda firm: (quotes[firm], firm))
+    winner = min(quotes, key=lambda bidder: (quotes[bidder], bidder))
     return [Bid(code(n), "莲花", n, f, f"{f}号公司", Money(fen), f == winner) for f, fen in quotes.items()]
 
 
 def by_code(rows: Sequence[money_rules.Ratio | money_rules.Turn | rules.Split]) -> set[str]:
-    return {one for row in rows for one in row.codes.split("、")}
+    return {project_code for row in rows for project_code in row.codes.split("、")}
 
 
 def marked(works: Sequence[Project], compared: set[str]) -> list[Project]:
-    return [one._replace(compared=one.code in compared) for one in works]
+    return [work._replace(compared=work.code in compared) for work in works]
 
 
 def test_splits_as_defined() -> None:
@@ -58,29 +58,31 @@ def test_splits_as_defined() -> None:
         ]
         compared = {code(n) for n in range(7) if draw.random() < 0.2}
         expected = {
-            one.code
+            work.code
             for size in range(2, 8)
-            for some in combinations(works, size)
-            if len({one.firm_id for one in some}) == 1
+            for subset in combinations(works, size)
+            if len({work.firm_id for work in subset}) == 1
             and all(
-                one.contract.fen < limit * 100 and one.code not in compared for one in some if one.contract
+                work.contract.fen < limit * 100 and work.code not in compared
+                for work in subset
+                if work.contract
             )
-            and (max(_days(some)) - min(_days(some))).days <= 60
-            and sum(one.contract.fen for one in some if one.contract) >= limit * 100
-            and any(all(_like(one.title, other.title) for other in some) for one in some)
-            for one in some
+            and (max(_days(subset)) - min(_days(subset))).days <= 60
+            and sum(work.contract.fen for work in subset if work.contract) >= limit * 100
+            and any(all(_like(work.title, other.title) for other in subset) for work in subset)
+            for work in subset
         }
         assert by_code(rules.split(marked(works, compared))) == expected
 
 
-def _like(one: str, other: str) -> bool:
+def _like(title: str, other: str) -> bool:
     """Two fifths of their pairs of characters are the same."""
-    pairs = [{text[n : n + 2] for n in range(len(text) - 1)} for text in (one, other)]
+    pairs = [{text[n : n + 2] for n in range(len(text) - 1)} for text in (title, other)]
     return Fraction(2 * len(pairs[0] & pairs[1]), len(pairs[0]) + len(pairs[1])) >= Fraction(2, 5)
 
 
-def _days(some: Sequence[Project]) -> list[date]:
-    return [one.signed_on for one in some if one.signed_on]
+def _days(works: Sequence[Project]) -> list[date]:
+    return [work.signed_on for work in works if work.signed_on]
 
 
 def test_an_early_contract_hides_no_later_ones_and_comparing_is_no_splitting() -> None:
@@ -96,16 +98,16 @@ def test_ratios_as_defined() -> None:
     0.2 points."""
     draw = random.Random(3)
     for _ in range(100):
-        every = [
+        invitations = [
             invited(n, {1: 1_000_000, 2: 1_000_000 + draw.choice([20_000, 20_900, 21_900, 23_000])})
             for n in range(5)
         ]
-        ratios = [Fraction(two.amount.fen, one.amount.fen) for one, two in every]
-        named = any(
+        ratios = [Fraction(loser.amount.fen, winner.amount.fen) for winner, loser in invitations]
+        expected = any(
             max(some) - min(some) <= Fraction(2, 1000)
             for some in zip(ratios, ratios[1:], ratios[2:], strict=False)
         )
-        assert bool(money_rules.same_ratio(bid for one in every for bid in one)) == named
+        assert bool(money_rules.same_ratio(bid for bids in invitations for bid in bids)) == expected
 
 
 @pytest.mark.parametrize("firms", [2, 3, 4, 5])
@@ -122,16 +124,16 @@ def test_turns_as_defined(firms: int) -> None:
             for bid in invited(n, {f: 90_000 if f == winner else 100_000 + 7_000 * f for f in range(firms)})
         ]
         runs = [winners[at : at + least] for at in range(3)]
-        named = any(len(set(run[:firms])) == firms and run[firms:] == run[: least - firms] for run in runs)
-        assert bool(money_rules.in_turn(bids)) == named
+        expected = any(len(set(run[:firms])) == firms and run[firms:] == run[: least - firms] for run in runs)
+        assert bool(money_rules.in_turn(bids)) == expected
 
 
-def _by_luck(firms: int, run: int) -> Fraction:
+def _by_luck(bidders: int, run: int) -> Fraction:
     """How often winners drawn by lot come round in the same order: each first one in turn, then all are given."""
-    every = Fraction(1)
+    probability = Fraction(1)
     for n in range(run):
-        every *= Fraction(max(firms - n, 1), firms)
-    return every
+        probability *= Fraction(max(bidders - n, 1), bidders)
+    return probability
 
 
 @pytest.mark.parametrize(("minutes", "flagged"), [(0, True), (10, True), (11, False)])
@@ -176,8 +178,8 @@ def test_planted_rings_are_named_among_honest_works() -> None:
     bids = honest.town(random.Random(1), firms=12)[1]
     rings = dict(planted())
     every = bids + [bid for ring in rings.values() for bid in ring]
-    named = by_code(money_rules.same_ratio(every)) | by_code(money_rules.in_turn(every))
-    assert [what for what, ring in rings.items() if not {bid.code for bid in ring} <= named] == []
+    flagged = by_code(money_rules.same_ratio(every)) | by_code(money_rules.in_turn(every))
+    assert [what for what, ring in rings.items() if not {bid.code for bid in ring} <= flagged] == []
 
 
 @pytest.mark.parametrize(("firms", "dearest"), [(3, 105), (4, 135), (12, 135)])
@@ -186,7 +188,7 @@ def test_few_honest_works_are_accused(firms: int, dearest: int) -> None:
     accused = works = 0
     for n in range(40):
         projects, bids = honest.town(random.Random(n), firms, dearest)
-        compared = {one[0].code for one in money_rules.invitations(bids) if len(one) > 1}
+        compared = {invitation[0].code for invitation in money_rules.invitations(bids) if len(invitation) > 1}
         found = [
             *money_rules.same_ratio(bids),
             *money_rules.in_turn(bids),

@@ -39,18 +39,18 @@ def live_on(database_url, tmp_path, monkeypatch) -> Callable[[], None]:
     monkeypatch.syspath_prepend(str(ROOT / "benchmarks"))
     from filled import Size, live_through
 
-    def more() -> None:
+    def add_years() -> None:
         past = str(tmp_path / "past.sqlite3")
         with closing(sqlite3.connect(database_url.removeprefix("sqlite:///"))) as connection:
             connection.execute("VACUUM INTO ?", (past,))
-            guards = connection.execute("SELECT name FROM sqlite_master WHERE type = 'trigger'").fetchall()
+            triggers = connection.execute("SELECT name FROM sqlite_master WHERE type = 'trigger'").fetchall()
             connection.execute("BEGIN")
-            for (name,) in guards:
+            for (name,) in triggers:
                 connection.execute(f'DROP TRIGGER "{name}"')
             connection.commit()
             live_through(connection, past, Size(1, years=YEARS))
 
-    return more
+    return add_years
 
 
 def grown(asked: dict[str, Callable[[], object]], live_on: Callable[[], None]) -> dict[str, int]:
@@ -73,10 +73,10 @@ def test_finance_reads_no_payment_of_another_place(live_on):
 
 
 def test_the_flags_of_a_place_read_no_project_proposal_notice_or_money_of_another(live_on):
-    packs = supervision.packs([OWN])
+    rulesets = supervision.packs([OWN])
     asked = {
-        "projects": lambda: supervision.projects([NEIGHBOUR], packs),
-        "near the cap": lambda: flag_queries.near_cap([NEIGHBOUR], packs),
+        "projects": lambda: supervision.projects([NEIGHBOUR], rulesets),
+        "near the cap": lambda: flag_queries.near_cap([NEIGHBOUR], rulesets),
         "notices": lambda: flag_queries.posted([NEIGHBOUR]),
         "money": lambda: money_queries.money([NEIGHBOUR], now()),
         "own": lambda: money_queries.money([OWN], now()),

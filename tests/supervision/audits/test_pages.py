@@ -252,11 +252,11 @@ def test_the_same_words_about_two_drawn_items_are_two_papers(works: Watched, cli
     address = opened(works, client, "FT-LH")
     for _ in range(2):
         client.post(f"{address}/samples", data={"what": "notices", "size": "1"})
-    one, other = (f"{address}/papers/new?sample={sample}&rank=1" for sample in (1, 2))
+    first, other = (f"{address}/papers/new?sample={sample}&rank=1" for sample in (1, 2))
     written = {"title": "公示张贴", "text": "看了照片", "outcome": "clean"}
-    for page, form in enumerate((one, other, other)):  # the last after "back"
+    for page, form in enumerate((first, other, other)):  # the last after "back"
         assert client.post(form, data={**written, "once": page}).status_code == 303
-    assert [text(client.get(form)).count("看了照片") for form in (one, other)] == [1, 1]
+    assert [text(client.get(form)).count("看了照片") for form in (first, other)] == [1, 1]
 
 
 def test_an_audit_over_the_pages(works: Watched, client) -> None:

@@ -99,7 +99,7 @@ def test_a_price_row_is_compared_despite_another_spelling():
 
 def test_projects_are_related_by_place_time_and_linked_providers():
     work = District(1, 1).records.works[0]
-    one = replace(
+    first = replace(
         work,
         kind="works",
         title="路面翻修",
@@ -109,23 +109,25 @@ def test_projects_are_related_by_place_time_and_linked_providers():
         point=None,
         people=set(),
     )
-    other = replace(one, code="B", title="排水改造", location="3号楼北门外")
-    later = one.day + timedelta(days=300)
-    assert find("related", works=[one, other])
+    other = replace(first, code="B", title="排水改造", location="3号楼北门外")
+    later = first.day + timedelta(days=300)
+    assert find("related", works=[first, other])
     sibling = Party("contractor", "X", "X")
     for change in ({"location": "5号楼北门"}, {"day": later}, {"amount": 1}, {"provider": sibling}):
-        assert not find("related", works=[one, replace(other, **change)])
+        assert not find("related", works=[first, replace(other, **change)])
     linked = {
-        "works": [one, replace(other, provider=sibling)],
-        "links": [(b"a", one.provider), (b"a", sibling)],
+        "works": [first, replace(other, provider=sibling)],
+        "links": [(b"a", first.provider), (b"a", sibling)],
     }
     assert len(find("related", **linked)) == len(find("linked", **linked)) == 1
-    assert find("repeated", works=[replace(one, code="B", day=later)], imported=[one])
-    assert not find("repeated", works=[replace(other, day=later)], imported=[one])
+    assert find("repeated", works=[replace(first, code="B", day=later)], imported=[first])
+    assert not find("repeated", works=[replace(other, day=later)], imported=[first])
 
 
 def make_photo(code, image, **more):
-    return Photo(code, id(image), tuple(int(one, 16) for one in hash_picture(image).split()), **more)
+    return Photo(
+        code, id(image), tuple(int(hex_hash, 16) for hex_hash in hash_picture(image).split()), **more
+    )
 
 
 EDITS = {
@@ -159,7 +161,7 @@ def test_a_photo_from_another_time_or_place_is_flagged():
     photo = Photo(work.code, 1, (), taken_on=work.day, point=work.point)
     old = photo._replace(taken_on=work.day - timedelta(days=200))
     far = photo._replace(point=work.point._replace(lat=work.point.lat + 20_000))
-    found = [find("photo_origin", works=[work], photos=[one]) for one in (photo, old, far)]
+    found = [find("photo_origin", works=[work], photos=[variant]) for variant in (photo, old, far)]
     assert [[lead[1:3] for lead in leads] for leads in found] == [[], [("200", "")], [("", "2224")]]
 
 

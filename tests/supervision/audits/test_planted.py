@@ -35,31 +35,31 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 @pytest.fixture
 def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     """A community with a project at work, paid through a bank."""
-    made = Bank(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    made.registered(2, 3)
-    made.to_execution()
-    made.with_account().confirmed()
-    return made
+    builder = Bank(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    builder.registered(2, 3)
+    builder.to_execution()
+    builder.with_account().confirmed()
+    return builder
 
 
 def slowly_paid(bank: Bank) -> None:
     """Honest: each of the three takes a day."""
     number = bank.requested("advance", 4_000)
-    for login, do in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
+    for login, action in (("worker1", payments.verify_payment), ("finance", payments.release_payment)):
         bank.clock.forward(timedelta(days=1))
         with begin_write() as now:
-            do(bank.as_(login), bank.project, projects.payment(bank.project.id, number), now)
+            action(bank.as_(login), bank.project, projects.payment(bank.project.id, number), now)
 
 
 def quoted(bank: Bank, **yuan: int) -> str:
     """A project awarded to the lowest of several quotations."""
     bank.born().procuring().quoted(**yuan)
-    firm = projects.contractor_of(bank.as_(min(yuan, key=lambda login: yuan[login])).id)
-    assert firm is not None
+    contractor = projects.contractor_of(bank.as_(min(yuan, key=lambda login: yuan[login])).id)
+    assert contractor is not None
     with begin_write() as now:
-        award_actions.award(bank.as_("officer"), bank.project, firm.id, "报价最低", now)
+        award_actions.award(bank.as_("officer"), bank.project, contractor.id, "报价最低", now)
     return bank.code
 
 
@@ -89,7 +89,7 @@ def test_a_finding_about_an_urgent_projects_notice_is_about_its_cycle(works: Wat
         officer, worker = works.as_("officer"), works.as_("worker1")
         urgent_actions.order(officer, worker.id, works.cycle, TEXT, now, matter=None)
     late = supervision.late_postings([works.cycle.path], works.now + timedelta(days=7))
-    (row,) = (one for one in late if one.notice.endswith("-E8"))
+    (row,) = (posting for posting in late if posting.notice.endswith("-E8"))
     assert findings.about(**shown.subject(row)).id == works.cycle.id
 
 
@@ -104,22 +104,22 @@ def test_each_project_says_itself_whether_it_was_compared(bank: Bank) -> None:
     """However many newer quotations there are than the desk reads."""
     several, alone = quoted(bank, contractor2=9_000, contractor3=9_900), quoted(bank, contractor2=9_000)
     open_ = bank.born().procuring().quoted(contractor2=9_000, contractor3=9_900).code
-    compared = {one.code: one.compared for one in supervision.projects([bank.place.path], {})}
+    compared = {project.code: project.compared for project in supervision.projects([bank.place.path], {})}
     assert [compared[code] for code in (several, alone, open_)] == [True, False, False]
 
 
 @pytest.mark.each_database
 def test_two_communities_of_one_name_are_two(bank: Bank) -> None:
-    def named() -> set[str]:
+    def area_names() -> set[str]:
         paths = [bank.place.path]
         rows = [*supervision.projects(paths, {}), *money_queries.money(paths, bank.now).bids]
         return {row.place for row in rows}
 
     name = bank.place.name
-    assert named() == {name}
+    assert area_names() == {name}
     with begin_write() as now:
         other = place_actions.add_place(
             CLOCK_ACTOR, places.district(), "subdistrict", "DH", "东湖街道", "", now
         )
         place_actions.add_place(CLOCK_ACTOR, other, "community", "DH-LH", name, "", now)
-    assert named() == {f"{name}（FT-LH）"}
+    assert area_names() == {f"{name}（FT-LH）"}

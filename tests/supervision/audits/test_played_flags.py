@@ -20,5 +20,5 @@ pytestmark = pytest.mark.played
 
 def test_only_the_payment_signed_unread_is_named(inside: Flask) -> None:
     found = supervision.found([places.place(COMMUNITY).path], now())
-    named = {flag.check.code: [shown.subject(row) for row in flag.rows] for flag in found if flag.rows}
-    assert named == {"hasty": [{"kind": "project", "code": f"{COMMUNITY}-2026-003", "payment": "2"}]}
+    flagged = {flag.check.code: [shown.subject(row) for row in flag.rows] for flag in found if flag.rows}
+    assert flagged == {"hasty": [{"kind": "project", "code": f"{COMMUNITY}-2026-003", "payment": "2"}]}

@@ -28,16 +28,16 @@ pytestmark = [pytest.mark.founded, pytest.mark.integration]
 @pytest.fixture
 def works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """¥16,000, varied by ¥500; ¥4,200 of it are done when another firm takes the rest for ¥5,000."""
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    pages = ProjectPages(made.to_execution())
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    pages = ProjectPages(builder.to_execution())
     pages.vary(500)
     with begin_write() as now:
-        variation_actions.confirm_variation(made.as_("officer"), made.project, now)
-    made.verified(1).replaced()
+        variation_actions.confirm_variation(builder.as_("officer"), builder.project, now)
+    builder.verified(1).replaced()
     pages.next_firm("contractor2", 5_000)
-    return made
+    return builder
 
 
 def here() -> list[str]:
@@ -50,26 +50,28 @@ def test_the_first_firms_variations_are_not_the_next_ones(works: Works) -> None:
 
 @pytest.mark.each_database
 def test_a_works_price_is_what_all_its_firms_get(works: Works) -> None:
-    [rest], [whole], _ = flag_queries.with_contracts(here(), {})
-    assert (rest.contract, whole.contract) == (Money.yuan(5_000), Money.yuan(9_200))
+    [rest], [total], _ = flag_queries.with_contracts(here(), {})
+    assert (rest.contract, total.contract) == (Money.yuan(5_000), Money.yuan(9_200))
 
 
 def test_a_firm_that_was_replaced_still_won_its_invitation(works: Works) -> None:
     invitations = money_rules.invitations(money_queries.money(here(), works.now).bids)
-    assert [one[0].amount for one in invitations] == [Money.yuan(16_000), Money.yuan(5_000)]
+    assert [bids[0].amount for bids in invitations] == [Money.yuan(16_000), Money.yuan(5_000)]
 
 
 def named(works: Works, flag: str) -> list[Any]:
-    return next(list(one.rows) for one in supervision.found(here(), works.now) if one.check.code == flag)
+    return next(
+        list(result.rows) for result in supervision.found(here(), works.now) if result.check.code == flag
+    )
 
 
 @pytest.fixture
 def dear_works(inside: Flask, clock: ManualClock, founded: Founded) -> Works:
     """Prices are compared from ¥50,000; a first work is begun for ¥30,000 without that."""
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return begun(made.registered(), "resident01", contractor1=30_000)
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return begun(builder.registered(), "resident01", contractor1=30_000)
 
 
 def begun(works: Works, who: str, **yuan: int) -> Works:
@@ -83,7 +85,7 @@ def test_a_contract_stays_part_of_a_split_when_its_firm_is_replaced(dear_works: 
     second = begun(dear_works, "resident02", contractor1=25_000).replaced().code
     (row,) = named(dear_works, "split")
     assert (row.codes, row.total) == (f"{first}、{second}", Money.yuan(55_000))
-    assert [one.contract for one in supervision.projects(here(), {})] == [None, Money.yuan(30_000)]
+    assert [project.contract for project in supervision.projects(here(), {})] == [None, Money.yuan(30_000)]
 
 
 def test_but_not_one_that_was_compared(dear_works: Works) -> None:

@@ -18,7 +18,7 @@ DAY = date(2026, 3, 2)
 
 
 def project(n: int, **more: object) -> Project:
-    known = {
+    defaults = {
         "code": f"FT-LH-2026-{n:03}",
         "title": f"路灯维修第{n}段",
         "kind": "works",
@@ -36,7 +36,7 @@ def project(n: int, **more: object) -> Project:
         "yes": 9,
         "compared_from": Money.yuan(50_000),
     }
-    return Project(**{**known, **more})  # type: ignore[arg-type]
+    return Project(**{**defaults, **more})  # type: ignore[arg-type]
 
 
 @pytest.mark.parametrize(
@@ -137,7 +137,7 @@ def test_acceptance_and_residents_apart() -> None:
 def chance(population: int, bad: int, size: int, seen: int) -> Fraction:
     """By counting every sample: how often one of `size` shows at most `seen` of `bad`."""
     drawn = list(combinations(range(population), size))
-    return Fraction(sum(sum(i < bad for i in one) <= seen for one in drawn), len(drawn))
+    return Fraction(sum(sum(i < bad for i in sample) <= seen for sample in drawn), len(drawn))
 
 
 @pytest.mark.parametrize("population", [1, 5, 9, 12])

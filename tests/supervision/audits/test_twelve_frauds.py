@@ -22,9 +22,9 @@ pytestmark = [pytest.mark.founded, pytest.mark.unhung, pytest.mark.integration]
 @pytest.fixture
 def town(inside: Flask, clock: ManualClock, founded: Founded) -> Town:
     """The year, played by the acts people take."""
-    made = Town(inside, clock, founded)
-    made.oversee()
-    return made.year()
+    builder = Town(inside, clock, founded)
+    builder.oversee()
+    return builder.year()
 
 
 def of(town: Town, *jobs: frauds.Job) -> set[str]:
@@ -39,7 +39,7 @@ def test_all_twelve_are_named_and_no_honest_work_is_accused(town: Town) -> None:
     def codes(flag: str) -> set[str]:
         return {code for row in rows[flag] for code in row.codes.split("、")}
 
-    named = {
+    detected = {
         "one work in three contracts": codes("split") == of(town, *frauds.SPLIT),
         "a friend always 4 % above": codes("same_ratio") == of(town, *frauds.RATIO),
         "three firms in turn": codes("in_turn") == of(town, *frauds.RING),
@@ -54,12 +54,12 @@ def test_all_twelve_are_named_and_no_honest_work_is_accused(town: Town) -> None:
         "everybody sent in the last hour": [row.steps for row in rows["last_minute"]] == [24],
         "residents' accounts taken": [row.accounts for row in rows["same_origin"]] == [10],
     }
-    assert len(named) == 12
-    assert [what for what, is_named in named.items() if not is_named] == []
+    assert len(detected) == 12
+    assert [fraud for fraud, is_detected in detected.items() if not is_detected] == []
 
     honest = of(town, *frauds.HONEST)
-    said = " ".join(str(row) for found in rows.values() for row in found)
+    flagged_text = " ".join(str(row) for found in rows.values() for row in found)
     assert len(honest) == 12
-    assert {code for code in honest if code in said} == set()
+    assert {code for code in honest if code in flagged_text} == set()
     assert len(rows["bank"]) == 2
     assert [row.total.fen for row in rows["explained"]] == [2_600_00]

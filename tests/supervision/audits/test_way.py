@@ -24,19 +24,19 @@ pytestmark = pytest.mark.founded
 @pytest.fixture
 def bank(inside: Flask, clock: ManualClock, founded: Founded) -> Bank:
     """A payment that three people signed within a minute."""
-    made = Bank(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    made.to_execution().paid("advance", 4_000)
-    made.clock.forward(timedelta(days=3))
-    return made
+    builder = Bank(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    builder.to_execution().paid("advance", 4_000)
+    builder.clock.forward(timedelta(days=3))
+    return builder
 
 
-def pressed(client: Client, page: str, words: str) -> str:
+def pressed(client: Client, page: str, pattern: str) -> str:
     """Follow the first link of the main part whose address has these words."""
     main = page.partition("<main")[2]
-    found = re.search(rf'href="([^"]*{words}[^"]*)"', main)
-    assert found, words
+    found = re.search(rf'href="([^"]*{pattern}[^"]*)"', main)
+    assert found, pattern
     return client.get(found[1].replace("&amp;", "&")).text
 
 
@@ -44,10 +44,10 @@ def test_four_pages_to_a_doubtful_payment_and_one_to_its_finding(bank: Bank, cli
     assert "登录" in client.get("/sign-in").text
     answer = client.post("/sign-in", data={"login": "auditor", "password": PASSWORD, "next": ""})
     start = client.get(answer.headers["Location"], follow_redirects=True).text
-    desk = pressed(client, start, '/audit(?=")')
-    payment = pressed(client, desk, f"/projects/{bank.code}/payments/1")
+    dashboard = pressed(client, start, '/audit(?=")')
+    payment = pressed(client, dashboard, f"/projects/{bank.code}/payments/1")
     assert "¥4,000.00" in payment
-    for page in (desk, payment):
+    for page in (dashboard, payment):
         form = pressed(client, page, f"/findings/new/project/{bank.code}\\?payment=1")
         assert "第1号请款" in form or "第1笔" in form, form
 

@@ -31,15 +31,15 @@ pytestmark = [pytest.mark.founded, pytest.mark.each_database, pytest.mark.integr
 YES = Said(solved=True, satisfaction=5)
 
 
-def refused(code: str, do: Callable[..., Any], by: Actor, project: Project, *args: Any) -> None:
+def refused(code: str, action: Callable[..., Any], by: Actor, project: Project, *args: Any) -> None:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(by, project, *args, now)
+        action(by, project, *args, now)
     assert caught.value.refusal.code == code
 
 
-def sql_refused(guard: str, statement: str) -> None:
+def sql_refused(trigger: str, statement: str) -> None:
     db.session.rollback()
-    with pytest.raises(DBAPIError, match=guard):
+    with pytest.raises(DBAPIError, match=trigger):
         db.session.execute(sa.text(statement))
     db.session.rollback()
 
@@ -48,49 +48,49 @@ def sql_refused(guard: str, statement: str) -> None:
 def test_one_answer_over_all_channels_and_at_once(works: Works) -> None:
     works.evaluating()
     project_id, worker = works.project.id, works.as_("worker1")
-    made = queries.newest(project_id)
-    assert made is not None
-    line = queries.lines(made.id)[0]
+    evaluation = queries.newest(project_id)
+    assert evaluation is not None
+    line = queries.lines(evaluation.id)[0]
     resident, slip = works.drawn()[0], line.asked.slip
     entry = db.session.get_one(RollEntry, line.asked.entry_id).code
 
-    def taking(do: Callable[..., Any], by: Actor, *args: Any) -> Callable[[], Any]:
+    def make_task(action: Callable[..., Any], by: Actor, *args: Any) -> Callable[[], Any]:
         def work() -> Any:
             project = db.session.get_one(Project, project_id)
             with begin_write() as now:
-                return do(by, project, *args, now)
+                return action(by, project, *args, now)
 
         return work
 
     works_at_once = [
-        taking(answer_actions.answer, resident, YES),
-        taking(answer_actions.record, worker, slip, YES),
-        taking(answer_actions.record, works.as_("worker2"), entry, YES),
-        taking(answer_actions.answer, resident, YES),
+        make_task(answer_actions.answer, resident, YES),
+        make_task(answer_actions.record, worker, slip, YES),
+        make_task(answer_actions.record, works.as_("worker2"), entry, YES),
+        make_task(answer_actions.answer, resident, YES),
     ]
     db.session.rollback()
     answers = at_once(works.app, works_at_once)
-    said = Counter(a.refusal.code if isinstance(a, Refused) else a for a in answers)
-    assert said == {None: 1, "already_answered": 3}
-    assert queries.counted(made.id)[True].answers == 1
+    outcomes = Counter(a.refusal.code if isinstance(a, Refused) else a for a in answers)
+    assert outcomes == {None: 1, "already_answered": 3}
+    assert queries.counted(evaluation.id)[True].answers == 1
 
 
 def test_a_call_shows_one_number_to_one_worker(works: Works) -> None:
     works.evaluating()
-    project, one, two = works.project, works.as_("worker1"), works.as_("worker2")
+    project, worker1, worker2 = works.project, works.as_("worker1"), works.as_("worker2")
     with begin_write() as now:
-        first = answer_actions.give_call(one, project, now).rank
+        first = answer_actions.give_call(worker1, project, now).rank
     with begin_write() as now:
-        assert answer_actions.give_call(two, project, now).rank != first
+        assert answer_actions.give_call(worker2, project, now).rank != first
     with begin_write() as now:
-        answer_actions.note_call(one, project, "answered", YES, now)
-    refused("not_your_call", answer_actions.note_call, one, project, "answered", YES)
+        answer_actions.note_call(worker1, project, "answered", YES, now)
+    refused("not_your_call", answer_actions.note_call, worker1, project, "answered", YES)
     with begin_write() as now:
-        answer_actions.note_call(two, project, "declined", None, now)
-    made = queries.newest(project.id)
-    assert made is not None
-    assert {line.asked.rank for line in queries.lines(made.id)} - {
-        line.asked.rank for line in queries.silent(made.id)
+        answer_actions.note_call(worker2, project, "declined", None, now)
+    evaluation = queries.newest(project.id)
+    assert evaluation is not None
+    assert {line.asked.rank for line in queries.lines(evaluation.id)} - {
+        line.asked.rank for line in queries.silent(evaluation.id)
     } == {1, 2}
 
 
@@ -100,9 +100,9 @@ def test_who_was_not_drawn_is_counted_apart(works: Works) -> None:
     own = next(who for n in range(1, 61) if (who := works.as_(f"resident{n:02d}")).id not in drawn)
     with begin_write() as now:
         answer_actions.answer(own, works.project, Said(solved=False, satisfaction=1), now)
-    made = queries.newest(works.project.id)
-    assert made is not None
-    assert queries.counted(made.id) == {True: rules.Tally(), False: rules.Tally(1, 0, 1)}
+    evaluation = queries.newest(works.project.id)
+    assert evaluation is not None
+    assert queries.counted(evaluation.id) == {True: rules.Tally(), False: rules.Tally(1, 0, 1)}
     refused("not_on_roll", answer_actions.answer, works.as_("neighbour01"), works.project, YES)
     refused("wrong_answer", answer_actions.answer, works.drawn()[0], works.project, Said(True, 6))
     refused("not_drawn_to_answer", answer_actions.record, works.as_("worker1"), works.project, "000000", YES)
@@ -142,9 +142,9 @@ def test_nothing_leads_from_an_answer_to_a_person(works: Works) -> None:
     assert columns == {"id", "evaluation_id", "drawn", "solved", "satisfaction"}
     works.evaluating().answered(14, 14)
     ids = list(db.session.scalars(sa.text("SELECT id FROM evaluation_answer")))
-    said = db.session.scalars(sa.text("SELECT solved FROM evaluation_answer ORDER BY id")).all()
+    answers = db.session.scalars(sa.text("SELECT solved FROM evaluation_answer ORDER BY id")).all()
     assert len(ids) == 28
-    assert list(said) != [True] * 14 + [False] * 14  # one in forty million runs draws this very order
+    assert list(answers) != [True] * 14 + [False] * 14  # one in forty million runs draws this very order
 
 
 def put_back(works: Works, who: Actor) -> Actor:
@@ -185,9 +185,9 @@ def test_who_left_the_roll_is_not_pressed_for_an_answer(works: Works) -> None:
         moved = people.actor(who.id, now)
     assert moved is not None
     assert desk(moved, works.now) == []
-    made = queries.newest(works.project.id)
-    assert made is not None
-    assert [one.person_id for one in queries.silent(made.id)] == [one.id for one in others]
+    evaluation = queries.newest(works.project.id)
+    assert evaluation is not None
+    assert [line.person_id for line in queries.silent(evaluation.id)] == [resident.id for resident in others]
     with begin_write() as now:
         assert answer_actions.give_call(works.as_("worker1"), works.project, now).rank == 2
 

@@ -36,8 +36,8 @@ def told(kind: str) -> list[dict[str, Any]]:
 
 
 def test_who_is_asked_is_drawn_and_anybody_can_draw_again(works: Works) -> None:
-    (lot,) = works.lots()
-    population = set(db.session.scalars(sa.select(LotPlace.member_id).where(LotPlace.lot_id == lot.id)))
+    (draw_row,) = works.lots()
+    population = set(db.session.scalars(sa.select(LotPlace.member_id).where(LotPlace.lot_id == draw_row.id)))
     assert not population & {works.as_(login).id for login in ("resident01", "contractor1")}
     left = next(iter(population))
     works.draw_lots()
@@ -63,12 +63,12 @@ def test_who_is_asked_is_drawn_and_anybody_can_draw_again(works: Works) -> None:
 def test_one_number_draws_every_evaluation_of_the_month(works: Works) -> None:
     first = works.code
     works.born(who="resident02").to_the_end()
-    lots = works.lots()
-    assert {lot.subject_id for lot in lots} >= {works.project.id}
-    same = [lot for lot in lots if lot.number_source == lots[0].number_source]
+    draws = works.lots()
+    assert {draw.subject_id for draw in draws} >= {works.project.id}
+    same = [draw for draw in draws if draw.number_source == draws[0].number_source]
     works.draw_lots()
-    drawn = db.session.scalars(sa.select(Lot).where(Lot.id.in_([lot.id for lot in same]))).all()
-    assert {lot.number for lot in drawn} == {"582"}
+    drawn = db.session.scalars(sa.select(Lot).where(Lot.id.in_([draw.id for draw in same]))).all()
+    assert {draw.number for draw in drawn} == {"582"}
     assert first != works.code
 
 
@@ -100,9 +100,9 @@ def test_too_few_answers_show_nothing_and_solve_nothing(works: Works) -> None:
     (result,) = told("notice.E5")
     assert result["answers"] == 9
     assert not {"yes", "marks", "satisfaction", "share_low"} & set(result)
-    made = queries.newest(works.project.id)
-    assert made is not None
-    assert (made.yes, made.satisfaction, made.solved) == (None, None, None)
+    evaluation = queries.newest(works.project.id)
+    assert evaluation is not None
+    assert (evaluation.yes, evaluation.satisfaction, evaluation.solved) == (None, None, None)
     assert unsolved() == []  # nobody knows that it was not solved
 
 

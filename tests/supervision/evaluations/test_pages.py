@@ -69,21 +69,21 @@ def test_two_taps_on_the_web_and_a_worker_for_the_others(works: Works, client: C
     assert "000000" not in shown  # the demo's numbers begin so: none stands in the list
     assert client.post(f"{base}/evaluation/call").status_code == 303
     assert "tel:000" in text(client, f"{base}/evaluation/call")
-    said = {"solved": "yes", "satisfaction": "4"}
-    assert client.post(f"{base}/evaluation/call/note", data=said).status_code == 303
+    fields = {"solved": "yes", "satisfaction": "4"}
+    assert client.post(f"{base}/evaluation/call/note", data=fields).status_code == 303
     assert client.post(f"{base}/evaluation/call/note", data={"outcome": "unreached"}).status_code == 303
     slips = client.post(f"{base}/evaluation/slips")
     assert slips.mimetype == "application/pdf"
     assert slips.headers["Cache-Control"] == "no-store"
-    made = queries.newest(works.project.id)
-    assert made is not None
-    silent = queries.silent(made.id)
+    evaluation = queries.newest(works.project.id)
+    assert evaluation is not None
+    silent = queries.silent(evaluation.id)
     page = pypdfium2.PdfDocument(slips.get_data())[0].get_textpage().get_text_range()
     assert silent[0].asked.slip in page
     enter = {"who": silent[-1].asked.slip.lower(), "solved": "no", "satisfaction": "2"}
     assert client.post(f"{base}/evaluation/enter", data=enter).status_code == 303
     assert client.post(f"{base}/evaluation/enter", data=enter).status_code == 409
-    assert queries.heard(made.id) == {"web": 1, "phone": 1, "paper": 1}
+    assert queries.heard(evaluation.id) == {"web": 1, "phone": 1, "paper": 1}
     assert others
     works.pass_days(8)
     late = text(client, f"{base}/evaluation/enter")
@@ -129,9 +129,9 @@ def test_hidden_figures_cannot_be_found_by_subtraction(works: Works, client: Cli
     figures = {row["project"]: row for row in csv.DictReader(io.StringIO(file))}
     assert [figures[few][key] for key in ("answers", "said_solved", "marks")] == ["9", "", ""]
     assert [figures[many][key] for key in ("answers", "said_solved", "marks")] == ["11", "8", "44"]
-    firm = projects.contractor_of(works.as_("contractor1").id)
-    assert firm is not None
-    assert rate_queries.of_firm(firm.id) == (1, 1)
+    contractor = projects.contractor_of(works.as_("contractor1").id)
+    assert contractor is not None
+    assert rate_queries.of_firm(contractor.id) == (1, 1)
 
 
 def test_a_worker_hears_that_whom_they_call_has_answered_meanwhile(works: Works) -> None:
@@ -175,7 +175,7 @@ def test_the_first_result_stays_on_the_projects_page_during_the_second_asking(
 
 def test_the_headline_counts_the_projects_of_firms_beyond_the_table(works: Works, client: Client) -> None:
     works.evaluating().answered(10).pass_days(16)
-    one = works.project.id
+    project_id = works.project.id
     db.session.rollback()
     with old_rows(db.engine) as rows:
         for name, key, own in (
@@ -186,7 +186,9 @@ def test_the_headline_counts_the_projects_of_firms_beyond_the_table(works: Works
             ("contractor", "", ("id", "person_id", "credit_code")),
         ):
             table = Base.metadata.tables[name]
-            row = rows.connection.execute(table.select().where(table.c[key] == one if key else True)).first()
+            row = rows.connection.execute(
+                table.select().where(table.c[key] == project_id if key else True)
+            ).first()
             copies = [{**row._mapping, **dict.fromkeys(own, n)} for n in range(9_000, 9_200)]
             rows.connection.execute(table.insert(), copies)
     page = text(client, "/solved?by=contractor")

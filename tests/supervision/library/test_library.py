@@ -41,8 +41,8 @@ def text(client: Client, path: str) -> str:
 
 
 def test_what_it_really_cost_is_found_by_words_kind_and_place(works: Works, client: Client) -> None:
-    one = queries.past(works.code).past
-    assert (one.cost, one.resolved) == (Money.yuan(14_000), Money.yuan(18_000))
+    past_project = queries.past(works.code).past
+    assert (past_project.cost, past_project.resolved) == (Money.yuan(14_000), Money.yuan(18_000))
     for path, found in (
         ("/library", True),
         ("/library?q=休息座椅", True),
@@ -71,11 +71,11 @@ def test_the_lesson_is_asked_for_and_published(works: Works, client: Client) -> 
     works.pass_days(16)
     assert "写一两句经验" in text(client, "/desk")
     base = f"/library/{works.code}/lesson"
-    said = {"lesson": "先量好再下单。", "what": "带靠背座椅", "quantity": "4"}
-    half = client.post(base, data=said)
+    fields = {"lesson": "先量好再下单。", "what": "带靠背座椅", "quantity": "4"}
+    half = client.post(base, data=fields)
     assert half.status_code == 422
     assert "要填就都填" in half.get_data(as_text=True)
-    assert client.post(base, data=said | {"unit": "张"}).status_code == 303
+    assert client.post(base, data=fields | {"unit": "张"}).status_code == 303
     page = text(client, f"/library/{works.code}")
     assert "4张带靠背座椅，实际花了¥14,000.00，每张¥3,500.00" in page
     assert "先量好再下单" in page
@@ -102,20 +102,20 @@ def test_a_copy_says_where_it_came_from(works: Works, client: Client) -> None:
     answer = client.post(f"/library/{works.code}/copy")
     assert answer.status_code == 303
     assert "照着以前办过的项目写的" in text(client, answer.headers["Location"])
-    made = proposals.by_code(answer.headers["Location"].split("/")[-2])
-    draft = proposals.draft(made.id)
+    proposal = proposals.by_code(answer.headers["Location"].split("/")[-2])
+    draft = proposals.draft(proposal.id)
     assert (draft.title, draft.estimate) == (TEXT.title, Money.yuan(14_000))
     assert (draft.location, draft.beneficiaries) == ("", "")
-    words = replace(
+    content = replace(
         proposals.text_of(draft), location="五号楼", beneficiaries="住户", problem="没地方坐", wish="装座椅"
     )
     data = {
-        name: getattr(words, name)
+        name: getattr(content, name)
         for name in ("title", "problem", "wish", "location", "beneficiaries", "kind")
     }
-    page = client.post(f"/proposals/{made.code}/edit", data=data | {"estimate": "14000", "go_on": "1"})
+    page = client.post(f"/proposals/{proposal.code}/edit", data=data | {"estimate": "14000", "go_on": "1"})
     assert page.status_code == 303
-    code = client.post(f"/proposals/{made.code}/submit").headers["Location"].split("/")[-2]
+    code = client.post(f"/proposals/{proposal.code}/submit").headers["Location"].split("/")[-2]
     client.post("/sign-out")
     assert f'href="/library/{works.code}"' in text(client, f"/proposals/{code}")
 
@@ -142,17 +142,17 @@ def test_who_is_on_no_roll_is_not_asked_to_sign_in_again(works: Works, client: C
 
 
 def test_work_done_before_its_planned_start_took_no_days_below_zero(works: Works, client: Client) -> None:
-    one = queries.past(works.code).past
-    assert one.in_use_on < one.started_on
+    past_project = queries.past(works.code).past
+    assert past_project.in_use_on < past_project.started_on
     page = text(client, f"/library/{works.code}")
-    assert [words in page for words in ("从开工到启用", "<dt>启用</dt>")] == [False, True]
+    assert [label in page for label in ("从开工到启用", "<dt>启用</dt>")] == [False, True]
 
 
 def test_a_lesson_does_not_replace_one_that_was_not_read(works: Works) -> None:
     visits, at = Visits(works.app, works.clock), f"/library/{works.code}/lesson"
     old = visits.opens("worker1", at)
     visits.presses("worker1", at, "/lesson", lesson="先量好再下单。")
-    told = visits.presses("worker1", old, "/lesson", 409, lesson="雨季不要开工。")
-    assert "先量好再下单" in told.text
+    conflict_page = visits.presses("worker1", old, "/lesson", 409, lesson="雨季不要开工。")
+    assert "先量好再下单" in conflict_page.text
     assert "先量好再下单" in visits.sees("", f"/library/{works.code}")
-    assert "雨季不要开工" in visits.presses("worker1", told, "/lesson", lesson="雨季不要开工。").text
+    assert "雨季不要开工" in visits.presses("worker1", conflict_page, "/lesson", lesson="雨季不要开工。").text

@@ -21,19 +21,19 @@ BENCHES = [past("长椅", 1_900, 4), past("座椅", 2_600, 5), past("石凳", 2_
 
 
 def test_three_similar_benches() -> None:
-    told = rules.guidance(BENCHES, "三号楼前装四张长椅")
-    assert told is not None
-    assert (told.low, told.high) == (Money.yuan(1_900), Money.yuan(2_600))
+    guidance = rules.guidance(BENCHES, "三号楼前装四张长椅")
+    assert guidance is not None
+    assert (guidance.low, guidance.high) == (Money.yuan(1_900), Money.yuan(2_600))
     # 1,900 / 4 = 475, 2,600 / 5 = 520, 2,200 / 8 = 275; four of them 1,100 to 2,080
-    assert (told.unit, told.each_low, told.each_high) == ("张", Money.yuan(275), Money.yuan(520))
-    assert told.would == (Money.yuan(1_100), Money.yuan(2_080))
+    assert (guidance.unit, guidance.each_low, guidance.each_high) == ("张", Money.yuan(275), Money.yuan(520))
+    assert guidance.would == (Money.yuan(1_100), Money.yuan(2_080))
 
 
 def test_too_little_to_say() -> None:
     assert rules.guidance([], "长椅") is None
-    told = rules.guidance(BENCHES[:1], "四张长椅")
-    assert told is not None
-    assert (told.each_low, told.would) == (Money.yuan(475), (Money.yuan(1_900), Money.yuan(1_900)))
+    guidance = rules.guidance(BENCHES[:1], "四张长椅")
+    assert guidance is not None
+    assert (guidance.each_low, guidance.would) == (Money.yuan(475), (Money.yuan(1_900), Money.yuan(1_900)))
     mixed = rules.guidance([past("长椅", 1_900, 4), past("遮阳棚", 9_000, 12, "米")], "四张长椅")
     assert mixed is not None
     assert mixed.would is None

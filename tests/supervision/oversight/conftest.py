@@ -18,6 +18,6 @@ if TYPE_CHECKING:
 @pytest.fixture
 def works(inside: Flask, clock: ManualClock, founded: Founded) -> Watched:
     """The community, its cycle open."""
-    made = Watched(inside, clock, founded)
-    made.begin()
-    return made
+    builder = Watched(inside, clock, founded)
+    builder.begin()
+    return builder

@@ -28,9 +28,9 @@ from support.desks import desk_lines
 pytestmark = pytest.mark.founded
 
 
-def refusal(do, *args) -> str:
+def refusal(action, *args) -> str:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(*args, now)
+        action(*args, now)
     return caught.value.refusal.code
 
 
@@ -55,9 +55,11 @@ def test_two_are_drawn_the_others_stand_by_and_anyone_can_redraw(works: Watched)
     }
     for login in works.seated():
         assert works.as_(login).holds(frozenset({"supervisor"}), works.project.path)
-    lot = queries.lots(works.project.id)[0]
-    places = notices.lot_places(lot.id)
-    order = draws.order_of(draws.seed_of(lot.population_hash, lot.log_root, "385"), [p.code for p in places])
+    draw = queries.lots(works.project.id)[0]
+    places = notices.lot_places(draw.id)
+    order = draws.order_of(
+        draws.seed_of(draw.population_hash, draw.log_root, "385"), [p.code for p in places]
+    )
     member = {p.code: p.member_id for p in places}
     assert [member[code] for code in order] == [s.person_id for s in queries.seats(works.project.id)]
     assert {"lot.prepared", "supervision.population", "lot.drawn", "supervision.seats"} <= set(kinds(works))
@@ -115,17 +117,17 @@ def test_who_came_to_handle_projects_after_consenting_is_not_in_the_lot(works: W
             None,
             now,
         )
-    lot = works.prepared()
-    assert works.person("resident11") not in queries.candidates(lot.id)
+    draw = works.prepared()
+    assert works.person("resident11") not in queries.candidates(draw.id)
 
 
 def test_who_came_to_have_an_interest_before_the_draw_is_passed_over(works: Watched) -> None:
     works.called()
     works.registered().procuring().quoted().awarded()
-    lot = works.prepared()
-    assert works.person("resident13") in queries.candidates(lot.id)
+    draw = works.prepared()
+    assert works.person("resident13") in queries.candidates(draw.id)
     tied(works, "resident13")
-    works.numbered(lot)
+    works.numbered(draw)
     assert "resident13" not in works.seated() + works.standing_by()
 
 
@@ -152,17 +154,17 @@ def test_no_lot_while_the_call_runs(works: Watched) -> None:
 
 def test_the_public_number_must_not_be_known_yet(works: Watched) -> None:
     works.called()
-    do = (seats.prepare_lot, works.as_("moderator"), works.project, "3D", works.now)
-    assert refusal(*do) == "number_known"
+    call = (seats.prepare_lot, works.as_("moderator"), works.project, "3D", works.now)
+    assert refusal(*call) == "number_known"
 
 
 def test_one_lot_at_a_time_and_none_while_somebody_stands_by(works: Watched) -> None:
     works.called()
-    lot = works.prepared()
+    draw = works.prepared()
     due = works.now + timedelta(days=1)
-    do = (seats.prepare_lot, works.as_("moderator"), works.project, "3D", due)
-    assert refusal(*do) == "lot_waits"
-    works.numbered(lot)
+    call = (seats.prepare_lot, works.as_("moderator"), works.project, "3D", due)
+    assert refusal(*call) == "lot_waits"
+    works.numbered(draw)
     due = works.now + timedelta(days=1)
     assert refusal(seats.prepare_lot, works.as_("moderator"), works.project, "3D", due) == "no_seat"
 
@@ -269,8 +271,8 @@ def test_the_contractor_cannot_be_seated_whatever_writes_it(works: Watched) -> N
 
 
 def test_the_lot_leaves_the_desks_when_the_project_is_terminated(works: Watched, client) -> None:
-    lot = works.called().prepared()
-    page = f"/lots/{lot.code}"
+    draw = works.called().prepared()
+    page = f"/lots/{draw.code}"
     assert desk_lines(works.as_("worker1"), works.now, "公开抽签")
     works.terminating()
     with begin_write() as now:
@@ -278,5 +280,5 @@ def test_the_lot_leaves_the_desks_when_the_project_is_terminated(works: Watched,
     assert works.project.state == "terminated"
     assert not desk_lines(works.as_("worker1"), works.now, "公开抽签")
     assert "不用再抽" in client.get(page).text
-    works.numbered(lot)  # from pages that were open before
+    works.numbered(draw)  # from pages that were open before
     assert not queries.seats(works.project.id)

@@ -20,15 +20,15 @@ from micro_projects.web.transactions import begin_write
 pytestmark = pytest.mark.founded
 
 
-def refusal(do, *args) -> str:
+def refusal(action, *args) -> str:
     with pytest.raises(Refused) as caught, begin_write() as now:
-        do(*args, now)
+        action(*args, now)
     return caught.value.refusal.code
 
 
-def done(do, *args) -> None:
+def done(action, *args) -> None:
     with begin_write() as now:
-        do(*args, now)
+        action(*args, now)
 
 
 def kinds(works: Watched) -> list[str]:
@@ -77,16 +77,16 @@ def test_a_supervisor_of_another_project_raises_nothing(drawn: Watched) -> None:
             None,
             now,
         )
-    do = (actions.raise_finding, drawn.as_(stranger), drawn.project.subject, "defect", "x")
-    assert refusal(*do) == "not_serving"
+    call = (actions.raise_finding, drawn.as_(stranger), drawn.project.subject, "defect", "x")
+    assert refusal(*call) == "not_serving"
 
 
 def test_a_supervisor_who_came_to_have_an_interest_acts_no_more(drawn: Watched) -> None:
     first = drawn.seated()[0]
     drawn.registered().procuring().quoted().awarded()
     tied(drawn, first)
-    do = (actions.raise_finding, drawn.as_(first), drawn.project.subject, "defect", "x")
-    assert refusal(*do) == "interested"
+    call = (actions.raise_finding, drawn.as_(first), drawn.project.subject, "defect", "x")
+    assert refusal(*call) == "interested"
 
 
 def test_affairs_ask_and_auditors_find_about_anything_in_their_places(drawn: Watched) -> None:

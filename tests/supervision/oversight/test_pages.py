@@ -72,9 +72,9 @@ def test_the_lot_is_prepared_on_a_page_and_keeps_what_was_typed(works: Watched, 
     assert late.status_code == 422
     assert "昨天的号码" in text(late)
     assert "必须是将来才产生的" in text(late)
-    made = client.post(address, data={"number_source": "福彩3D", "number_due_at": "2026-12-01T09:00"})
-    assert re.fullmatch(r"/lots/[0-9a-f]{12}", made.headers["Location"])
-    assert client.get(made.headers["Location"]).status_code == 200
+    response = client.post(address, data={"number_source": "福彩3D", "number_due_at": "2026-12-01T09:00"})
+    assert re.fullmatch(r"/lots/[0-9a-f]{12}", response.headers["Location"])
+    assert client.get(response.headers["Location"]).status_code == 200
     again = client.post(address, data={"number_source": "福彩3D", "number_due_at": "2026-12-02T09:00"})
     assert again.status_code == 409
 
@@ -97,9 +97,9 @@ def test_a_supervisor_records_a_visit_with_a_photo(works: Watched, client) -> No
     address = f"/projects/{works.code}/visits/new"
     assert rules.CHECKS["safety"] in text(client.get(client.get(address).headers["Location"]))
     data = visit_data(works, photo1=(BytesIO(picture()), "a.jpg"), alt1="座椅旁的电线")
-    made = client.post(address, data=data, content_type="multipart/form-data")
-    assert made.status_code == 303
-    page = text(client.get(made.headers["Location"]))
+    response = client.post(address, data=data, content_type="multipart/form-data")
+    assert response.status_code == 303
+    page = text(client.get(response.headers["Location"]))
     assert "看到1项不符合" in page
     assert 'alt="座椅旁的电线"' in page
     source = re.search(r'src="(/files/[^"]+)"', page)
@@ -162,8 +162,8 @@ def test_a_finding_from_raising_to_closing_on_pages(works: Watched, client) -> N
     assert "同时暂缓这个项目的下一笔付款" in text(client.get(new))
     empty = client.post(new, data={"severity": "defect", "text": ""})
     assert empty.status_code == 422
-    made = client.post(new, data={"severity": "defect", "text": "座椅松动", "hold": "y"})
-    address = made.headers["Location"]
+    response = client.post(new, data={"severity": "defect", "text": "座椅松动", "hold": "y"})
+    address = response.headers["Location"]
     assert address == f"/findings/{works.code}-F1"
     page = text(client.get(address))
     assert "下一笔付款已暂缓" in page
@@ -222,9 +222,9 @@ def test_the_first_of_a_projects_many_visits_is_reached(works: Watched, client) 
     works.drawn()
     by = works.as_(works.seated()[0])
     with begin_write() as now:
-        made = [visits.record(by, works.project, now.date(), {}, "在施工", [], now).code for _ in range(51)]
+        codes = [visits.record(by, works.project, now.date(), {}, "在施工", [], now).code for _ in range(51)]
     pages = leafed(client, f"/projects/{works.project.code}/oversight", r'href="[^"]*/([^"/]+-V\d+)"')
-    assert [code for page in pages for code in page] == made[::-1]
+    assert [code for page in pages for code in page] == codes[::-1]
 
 
 def test_the_community_page_pages_by_key(works: Watched, client) -> None:
@@ -284,7 +284,7 @@ def test_every_page_reads_in_english(works: Watched, client) -> None:
     client.set_cookie("lang", "en", domain="127.0.0.1")
     signed_in(client, works.seated()[0])
     chinese = re.compile("[\u4e00-\u9fff]{4,}")
-    for address, said in (
+    for address, expected in (
         (f"/projects/{works.code}/oversight", "Who supervises"),
         (f"/projects/{works.code}/supervise", "What supervisors do"),
         (f"/supervise/{works.code}/visit", "Look at these six points"),
@@ -296,6 +296,6 @@ def test_every_page_reads_in_english(works: Watched, client) -> None:
         ("/letters", "unread"),
     ):
         page = text(client.get(address))
-        assert said.lower() in page.lower(), address
+        assert expected.lower() in page.lower(), address
         left = [m for m in chinese.findall(re.sub(r"<[^>]+>", " ", page)) if m not in works.project.title]
         assert not left or address == "/letters", (address, left)

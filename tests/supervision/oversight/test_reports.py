@@ -61,8 +61,8 @@ def test_reading_is_confirmed_once_and_shown(works: Watched, client) -> None:
     first, second = works.seated()
     signed_in(client, first)
     here = f"/projects/{works.code}/supervise/guide"
-    told = db.session.scalars(db.select(Letter.url).where(Letter.person_id == works.person(first)))
-    assert here in set(told)
+    notified_urls = db.session.scalars(db.select(Letter.url).where(Letter.person_id == works.person(first)))
+    assert here in set(notified_urls)
     assert "先读一读监督员须知" in text(client.get("/supervise"))
     assert client.post(here).headers["Location"].endswith("/supervise")
     assert "您已经读过" in text(client.get(here))
@@ -89,7 +89,7 @@ def test_who_leaves_is_asked_reminded_once_and_said_to_have_written_nothing(work
     assert letters.unread(works.person(first)) == before + 2
     assert "oversight.report" not in [job.name for job in scheduler.awake()]
     assert "没有写" in text(client.get(here))
-    assert [one.name for one in report_queries.told(works.project.id)] == [name(works, first)]
+    assert [report.name for report in report_queries.told(works.project.id)] == [name(works, first)]
     with pytest.raises(Refused) as caught, begin_write() as now:
         report_actions.report(works.as_(second), works.project, "a", "b", "c", now)
     assert caught.value.refusal.code == "report_early"
@@ -153,12 +153,12 @@ def test_three_sentences_are_shown_first_then_public_and_never_changed(works: Wa
     assert WORDS["good"] in text(empty)
     client.confirms = False
     shown = text(client.post(here, data=WORDS))
-    assert all(words in shown for words in WORDS.values())
+    assert all(sentence in shown for sentence in WORDS.values())
     assert not report_queries.told(works.project.id)
     client.confirms = True
     assert client.post(here, data=WORDS).status_code == 303
     page = text(client.get(f"/projects/{works.code}/oversight"))
-    assert all(words in page for words in WORDS.values())
+    assert all(sentence in page for sentence in WORDS.values())
     assert "supervision.report" in [entry.kind for entry in notices.entries_of(works.project.ref)]
     again = client.post(here, data=WORDS)
     assert "已经公开，不能再改" in text(again)

@@ -32,13 +32,13 @@ def test_residents_stand_before_council_members_in_the_lots_order() -> None:
     assert rules.ranked([4, 3, 2, 1], tiers) == [2, 1, 3, 4]
 
 
-def stand(told: str) -> list[Standing]:
+def stand(spec: str) -> list[Standing]:
     """``a1 B2``: in order; a capital lives in the project's grid, the digit is the household."""
-    return [Standing(one, "resident", one[0].isupper(), one[1]) for one in told.split()]
+    return [Standing(token, "resident", token[0].isupper(), token[1]) for token in spec.split()]
 
 
 def names(people: list[Standing]) -> str:
-    return " ".join(sorted(str(one.who) for one in people))
+    return " ".join(sorted(str(candidate.who) for candidate in people))
 
 
 def test_the_first_in_order_are_seated_when_they_are_mixed_already() -> None:
@@ -80,8 +80,8 @@ def test_seats_are_filled_and_mixed_as_far_as_can_be(
     taken = rules.seated(waiting, serving, free)
     assert len(taken) == min(free, len(waiting)) == len(set(taken))
     assert rules.seated(waiting, serving, free) == taken
-    worst = max((TIERS.index(one.tier) for one in taken), default=0)
-    left = [one for one in waiting if one not in taken]
-    assert all(TIERS.index(one.tier) >= worst for one in left)
-    if taken and not any(one.near for one in [*serving, *taken]):
-        assert not any(one.near for one in left if TIERS.index(one.tier) == worst)
+    worst = max((TIERS.index(candidate.tier) for candidate in taken), default=0)
+    left = [candidate for candidate in waiting if candidate not in taken]
+    assert all(TIERS.index(candidate.tier) >= worst for candidate in left)
+    if taken and not any(candidate.near for candidate in [*serving, *taken]):
+        assert not any(candidate.near for candidate in left if TIERS.index(candidate.tier) == worst)

@@ -52,26 +52,26 @@ def test_who_supervises_as_many_as_one_may_is_refused(works: Watched) -> None:
 @pytest.mark.database_specific
 def test_who_became_full_after_the_lot_is_passed_over_and_seated_by_no_one(works: Watched) -> None:
     works.called()
-    lot = works.prepared()
+    draw = works.prepared()
     mine = works.code
     serve_elsewhere(works, "resident11", 1)
     works.code = mine
     with begin_write():
         db.session.execute(db.text("UPDATE supervision SET load = 1"))
-    works.numbered(lot)
+    works.numbered(draw)
     assert "resident11" not in works.seated()
     assert "resident11" in works.standing_by()
     seat = next(s for s in queries.seats(works.project.id) if s.person_id == works.person("resident11"))
     with pytest.raises(Exception, match="supervisor_load refused"), begin_write():
         db.session.execute(db.text("UPDATE supervisor SET state = 'serving' WHERE id = :i"), {"i": seat.id})
-    told = facts(works, "supervision.seats")
+    disclosed = facts(works, "supervision.seats")
     known = seat_queries.drawn(works.project.id)
-    assert told["passed_over"] == [known[seat.person_id].code]
+    assert disclosed["passed_over"] == [known[seat.person_id].code]
 
 
 def facts(works: Watched, kind: str) -> dict:
     """What the newest disclosure of a kind said of the project."""
-    entry = [one for one in notices.entries_of(works.project.ref) if one.kind == kind][-1]
+    entry = [log_entry for log_entry in notices.entries_of(works.project.ref) if log_entry.kind == kind][-1]
     return json.loads(next(part.body for part in notices.parts(entry) if part.name == "facts"))
 
 
@@ -88,11 +88,13 @@ def test_somebody_of_the_projects_grid_is_seated_and_not_one_household_alone(wor
     works.numbered(works.prepared())
     known = seat_queries.drawn(works.project.id)
     seated = [known[works.person(login)].standing for login in works.seated()]
-    assert any(one.near for one in seated)
-    assert len({one.household for one in seated}) == 2
-    told = facts(works, "supervision.population")
-    assert told["grid"] == grid
-    assert set(told["in_grid"]) == {one.code for one in known.values() if one.standing.near}
+    assert any(candidate.near for candidate in seated)
+    assert len({candidate.household for candidate in seated}) == 2
+    disclosed = facts(works, "supervision.population")
+    assert disclosed["grid"] == grid
+    assert set(disclosed["in_grid"]) == {
+        candidate.code for candidate in known.values() if candidate.standing.near
+    }
     assert set(facts(works, "supervision.seats")["in_office"]) == {
         known[works.person(login)].code for login in works.seated()
     }

@@ -62,9 +62,11 @@ def test_the_others_in_the_seat_are_told_and_not_who_left(works: Watched) -> Non
     assert "由在任的居民监督员在" in visits.sees("", at)
     works.pass_days(20)
     assert "应由在任的居民监督员办理" in visits.sees("", at)
-    said = {one.kind: one.sentence + one.sentence_facts for one in log.entries_of(works.project.ref)}
+    sentences = {
+        entry.kind: entry.sentence + entry.sentence_facts for entry in log.entries_of(works.project.ref)
+    }
     for kind in ("finding.answered", "finding.overdue"):
-        assert "在任的居民监督员" in said[kind]
+        assert "在任的居民监督员" in sentences[kind]
 
 
 def test_after_the_project_s_end_affairs_review_and_the_retention_goes_back(
@@ -162,12 +164,12 @@ def test_nor_because_they_supervise_another_project_there(works: Watched) -> Non
 
 def test_a_tick_goes_through_the_seats_only_after_somebody_acted(works: Watched) -> None:
     due_of = inspect.unwrap(scheduler.due_of)
-    (job,) = (one for one in scheduler.jobs() if one.name == "oversight.discharge")
+    (job,) = (candidate for candidate in scheduler.jobs() if candidate.name == "oversight.discharge")
     first = works.drawn().seated()[0]
     assert due_of(job, works.now) == []
     with counted() as asked:
         assert due_of(job, works.now) == []
-    assert [one for one in asked if "supervisor" in one] == []
+    assert [statement for statement in asked if "supervisor" in statement] == []
     leaves(works.founded, first, "supervisor")
     assert len(due_of(job, works.now)) == 1
 
@@ -206,7 +208,7 @@ def test_a_hold_does_not_end_by_the_silence_of_who_may_not_look(works: Watched) 
     while first in works.seated() and findings.holds(works.project.id):
         works.pass_days(1)
     assert len(findings.holds(works.project.id)) == 1
-    assert "finding.overdue" not in [one.kind for one in log.entries_of(works.project.ref)]
+    assert "finding.overdue" not in [entry.kind for entry in log.entries_of(works.project.ref)]
     assert "提出人已经卸任，请您" in visits.sees(second, "/letters")
     works.pass_days(20)
     assert not findings.holds(works.project.id)
@@ -229,8 +231,8 @@ def test_who_has_an_interest_takes_over_nothing_but_ends_their_own(works: Watche
     takes_office(works.founded, "resident01", "affairs", "FT-LH")  # the author
     leaves_office(works, "auditor")
     own = raised_by(works, "resident01")
-    for one in (code, own):
-        works.answered(findings.finding(one))
+    for finding_code in (code, own):
+        works.answered(findings.finding(finding_code))
     visits.sends("resident01", f"/findings/{code}/review", 403, outcome="close")
     shown = visits.sees("resident01", "/desk") + visits.sees("resident01", "/letters")
     assert (f"发现事项{code}已有" in shown, f"复查发现事项{code}" in shown, own in shown) == (
@@ -270,8 +272,8 @@ def test_at_the_project_s_end_affairs_are_told_of_an_answer_that_waits(
     works.answered(works.found())
     works.pass_days(6)
     works.pass_days(1)
-    told = [count_notifications(who, "提出人已经卸任，请您") for who in ("affairs", other)]
-    assert told == [1, 0]
+    counts = [count_notifications(who, "提出人已经卸任，请您") for who in ("affairs", other)]
+    assert counts == [1, 0]
 
 
 def test_an_auditor_who_handles_the_place_raises_nothing_as_auditor(works: Watched) -> None:

@@ -58,9 +58,9 @@ def terminated(works: Watched) -> None:
 
 
 def test_a_lot_that_leaves_a_seat_empty_is_followed_by_another(works: Watched) -> None:
-    lot = works.called(FOUR).prepared()
+    draw = works.called(FOUR).prepared()
     becomes_worker(works, *FOUR)
-    works.numbered(lot)
+    works.numbered(draw)
     assert works.seated() == []
     assert lot_is_due(works)
     works.numbered(works.prepared())
@@ -72,10 +72,10 @@ def test_no_lot_is_due_once_the_one_that_waited_has_filled_the_seats(works: Watc
     works.drawn(FOUR)
     for _ in range(3):
         resigns(works, works.seated()[0])
-    lot = works.prepared()
+    draw = works.prepared()
     resigns(works, works.seated()[0])
     assert not lot_is_due(works)
-    works.numbered(lot).pass_days(20)
+    works.numbered(draw).pass_days(20)
     assert "supervision.overdue" not in kinds(works)
 
 
@@ -104,8 +104,10 @@ def test_nobody_is_blamed_for_a_lot_in_which_nobody_can_stand(works: Watched) ->
     with pytest.raises(Refused, match="nobody"):
         works.prepared()
     works.pass_days(20)
-    [said] = [e.sentence for e in notices.entries_of(works.project.ref) if e.kind == "supervision.overdue"]
-    assert ("没有可以抽签的人" in said, "召集人" in said) == (True, False)
+    [sentence] = [
+        e.sentence for e in notices.entries_of(works.project.ref) if e.kind == "supervision.overdue"
+    ]
+    assert ("没有可以抽签的人" in sentence, "召集人" in sentence) == (True, False)
 
 
 def test_no_lot_is_asked_for_a_project_that_is_over(works: Watched) -> None:

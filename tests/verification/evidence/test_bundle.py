@@ -41,8 +41,8 @@ def _made(code: str, size: int | None = None) -> bytes:
     return b"".join(bundle.make(code, size))
 
 
-def _open(made: bytes) -> zipfile.ZipFile:
-    return zipfile.ZipFile(io.BytesIO(made))
+def _open(data: bytes) -> zipfile.ZipFile:
+    return zipfile.ZipFile(io.BytesIO(data))
 
 
 @pytest.mark.played
@@ -51,8 +51,8 @@ def test_a_played_year_and_one_of_its_projects(inside, founded, client, environm
     year = _made(YEAR)
     _is_as_written(year, YEAR)
     _says_what_everybody_may_read(year, client)
-    for name, made in (("year.zip", year), ("project.zip", _made(PROJECT))):
-        (tmp_path / name).write_bytes(made)
+    for name, data in (("year.zip", year), ("project.zip", _made(PROJECT))):
+        (tmp_path / name).write_bytes(data)
         assert verify([str(tmp_path / name)]) == 0, capsys.readouterr().out
     _same_in_another_process(year, environment, tmp_path)
     _same_after_more_was_disclosed(year, founded)
@@ -60,19 +60,19 @@ def test_a_played_year_and_one_of_its_projects(inside, founded, client, environm
     _a_redaction_changes_it(founded, tmp_path, capsys)
 
 
-def _is_as_written(made: bytes, of: str) -> None:
+def _is_as_written(data: bytes, scope: str) -> None:
     """docs/reference/evidence-bundle.md: stored, sorted, one time stamp; the manifest names every file but itself."""
-    opened = _open(made)
+    opened = _open(data)
     members = opened.infolist()
     names = [member.filename for member in members]
     assert names == sorted(names)
     assert len(set(names)) == len(names)
     assert {member.compress_type for member in members} == {zipfile.ZIP_STORED}
     assert {member.date_time for member in members} == {(1980, 1, 1, 0, 0, 0)}
-    told = json.loads(opened.read("manifest.json"))
-    assert (told["v"], told["of"]) == (1, of)
+    manifest = json.loads(opened.read("manifest.json"))
+    assert (manifest["v"], manifest["of"]) == (1, scope)
     hashes = {name: hashlib.sha256(opened.read(name)).hexdigest() for name in names}
-    assert told["files"] == {name: digest for name, digest in hashes.items() if name != "manifest.json"}
+    assert manifest["files"] == {name: digest for name, digest in hashes.items() if name != "manifest.json"}
     page = opened.read("index.html").decode()
     assert "<script" not in page
     assert "http://" not in page
@@ -80,9 +80,9 @@ def _is_as_written(made: bytes, of: str) -> None:
     assert any(name.startswith("data/rounds/") and name.endswith(".pb") for name in names)
 
 
-def _says_what_everybody_may_read(made: bytes, client) -> None:
+def _says_what_everybody_may_read(data: bytes, client) -> None:
     """Each entry of the bundle is, but for where its files are, what the page gives a stranger."""
-    opened = _open(made)
+    opened = _open(data)
     for name in opened.namelist():
         if name.startswith("logs/QH/disclosures/"):
             index = name.rpartition("/")[2].removesuffix(".json")
@@ -92,20 +92,20 @@ def _says_what_everybody_may_read(made: bytes, client) -> None:
             index, part = name.split("/")[-2:]
             assert opened.read(name) == client.get(f"/disclosures/QH/{index}/parts/{part}").data
         elif name.startswith("logs/QH/proofs/"):
-            told = json.loads(opened.read(name))
-            address = f"/log/QH/proof/inclusion?index={told['index']}&size={told['size']}"
-            assert told == json.loads(client.get(address).data)
+            proof = json.loads(opened.read(name))
+            address = f"/log/QH/proof/inclusion?index={proof['index']}&size={proof['size']}"
+            assert proof == json.loads(client.get(address).data)
         elif name.startswith("logs/QH/tile/"):
             assert opened.read(name) == client.get(f"/log/QH/{name.removeprefix('logs/QH/')}").data
 
 
-def _same_in_another_process(made: bytes, environment: dict[str, str], folder: Path) -> None:
+def _same_in_another_process(data: bytes, environment: dict[str, str], folder: Path) -> None:
     command = [sys.executable, "-c", RUN, "evidence", YEAR, "-o", str(folder / "again.zip")]
     subprocess.run(command, check=True, capture_output=True, env=os.environ | environment, timeout=600)
-    assert (folder / "again.zip").read_bytes() == made
+    assert (folder / "again.zip").read_bytes() == data
 
 
-def _same_after_more_was_disclosed(made: bytes, founded) -> None:
+def _same_after_more_was_disclosed(data: bytes, founded) -> None:
     size = queries.heads(queries.scope(YEAR))[-1].checkpoint.size
     place = founded.place()
     with begin_write() as now:
@@ -119,8 +119,8 @@ def _same_after_more_was_disclosed(made: bytes, founded) -> None:
         )
     _sign()
     assert queries.heads(queries.scope(YEAR))[-1].checkpoint.size > size
-    assert _made(YEAR, size) == made
-    assert _made(YEAR) != made
+    assert _made(YEAR, size) == data
+    assert _made(YEAR) != data
 
 
 def _sign() -> None:
@@ -148,7 +148,7 @@ def _a_redaction_changes_it(founded, folder: Path, capsys) -> None:
     before = _open(_made(YEAR))
     size = queries.heads(queries.scope(YEAR))[-1].checkpoint.size
     index, part = _a_comment(before)
-    words = json.loads(before.read(f"logs/QH/disclosures/{index}.json"))["parts"][part]["text"]
+    text = json.loads(before.read(f"logs/QH/disclosures/{index}.json"))["parts"][part]["text"]
     entry, log = redaction_queries.entry("QH", index)
     with begin_write() as now:
         asked = redactions.request(founded.actor("officer", now), entry, log, [part], "personal", LAW, now)
@@ -159,12 +159,12 @@ def _a_redaction_changes_it(founded, folder: Path, capsys) -> None:
     with pytest.raises(Refused) as refused:
         _made(YEAR, size)
     assert refused.value.refusal.code == "before_redaction"
-    made = _made(YEAR)
-    for name in _open(made).namelist():
+    data = _made(YEAR)
+    for name in _open(data).namelist():
         if name.startswith(("logs/", "index.html")):
-            assert words.encode() not in _open(made).read(name), name
-    assert LAW in _open(made).read("index.html").decode()
-    (folder / "redacted.zip").write_bytes(made)
+            assert text.encode() not in _open(data).read(name), name
+    assert LAW in _open(data).read("index.html").decode()
+    (folder / "redacted.zip").write_bytes(data)
     assert verify([str(folder / "redacted.zip")]) == 0, capsys.readouterr().out
 
 
@@ -173,11 +173,11 @@ def _a_comment(opened: zipfile.ZipFile) -> tuple[int, str]:
     logs = [name for name in opened.namelist() if name.startswith("logs/QH/disclosures/")]
     every = {name: opened.read(name).decode() for name in logs}
     for body in every.values():
-        told = json.loads(body)
-        if json.loads(told["entry"])["kind"] == "notice.D2":
-            for part, shown in told["parts"].items():
+        disclosure = json.loads(body)
+        if json.loads(disclosure["entry"])["kind"] == "notice.D2":
+            for part, shown in disclosure["parts"].items():
                 if part.startswith("said-") and "".join(every.values()).count(shown["text"]) == 1:
-                    return told["index"], part
+                    return disclosure["index"], part
     raise AssertionError("no words said once in D2")
 
 

@@ -48,10 +48,10 @@ Verify = Callable[[str], Any]
 
 @pytest.fixture
 def works(inside, clock, founded) -> Works:
-    made = Works(inside, clock, founded)
-    made.begin()
-    made.oversee()
-    return made
+    builder = Works(inside, clock, founded)
+    builder.begin()
+    builder.oversee()
+    return builder
 
 
 @pytest.fixture
@@ -128,7 +128,7 @@ def test_a_contract_withheld_whole_makes_no_forgery_of_the_final_account(
     works: Works, verify: Verify
 ) -> None:
     works.born().registered().to_the_end()
-    (signed,) = (one for one in log.entries_of(works.project.ref) if one.kind == "money.contract")
+    (signed,) = (entry for entry in log.entries_of(works.project.ref) if entry.kind == "money.contract")
     withhold(works, signed, ["facts", "text"])
     report = verify(works.code)
     assert report["findings"] == []
@@ -159,8 +159,10 @@ def test_nor_is_a_final_value_with_an_advance_that_was_owed_back(
     with ZipFile(tmp_path / "bundle.zip") as opened:
         files = {name: opened.read(name) for name in opened.namelist()}
     for yuan, status, code in ((b"13000", 0, "table_earlier"), (b"13001", 1, "table_other")):
-        said = re.sub(rb'("finalValue": \{"amount": )9000', rb"\g<1>" + yuan, files["data/oc4ids.json"])
-        ended, report = asked(zipped(with_manifest(files | {"data/oc4ids.json": said}), tmp_path / "b.zip"))
+        changed = re.sub(rb'("finalValue": \{"amount": )9000', rb"\g<1>" + yuan, files["data/oc4ids.json"])
+        ended, report = asked(
+            zipped(with_manifest(files | {"data/oc4ids.json": changed}), tmp_path / "b.zip")
+        )
         assert ("readable", code) in found(report) | found(report, "cannot")
         assert ended == status
 
@@ -193,7 +195,7 @@ def test_what_was_disclosed_while_the_key_was_lost_is_in_the_bundle(
     assert verify(works.code)["findings"] == []
     log_keys.destroy(settings.keys, "QH", 1)
     works.paid("advance", 4_000)
-    (signed,) = (one for one in log.entries_of(works.project.ref) if one.kind == "money.contract")
+    (signed,) = (entry for entry in log.entries_of(works.project.ref) if entry.kind == "money.contract")
     withhold(works, signed, ["text"])
     succession.after_loss(settings.keys, settings.base_url)
     works.verified(1, 2).paid("milestone", 3_000, 1).accepted().paid("milestone", 7_000, 2).settled()
@@ -273,8 +275,8 @@ def test_a_size_or_a_year_that_no_column_holds_is_refused_like_any_that_is_not_t
 ) -> None:
     sign_due(inside)
     for many in (10, 23):
-        for words, why in (([YEAR, "--size", "9" * many], NO_SIZE), ([f"FT-LH/{'9' * many}"], NO_SUCH)):
-            error = CliRunner().invoke(evidence, [*words, "-o", str(tmp_path / "b.zip")]).exception
+        for arguments, why in (([YEAR, "--size", "9" * many], NO_SIZE), ([f"FT-LH/{'9' * many}"], NO_SUCH)):
+            error = CliRunner().invoke(evidence, [*arguments, "-o", str(tmp_path / "b.zip")]).exception
             assert isinstance(error, Refused)
             assert error.refusal == why
 

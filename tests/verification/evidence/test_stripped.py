@@ -24,17 +24,17 @@ def test_every_kind_of_file_is_missed(inside, clock, founded, tmp_path: Path) ->
     sign_due(inside)
     rotate(inside)
     with ZipFile(io.BytesIO(b"".join(bundle.make("FT-LH/2026")))) as opened:
-        whole = {name: opened.read(name) for name in opened.namelist()}
+        files = {name: opened.read(name) for name in opened.namelist()}
 
     def without(*gone: str) -> tuple[int, set[str]]:
         """The exit, and what is said to be left out."""
-        rest = with_manifest({name: body for name, body in whole.items() if not name.endswith(gone)})
+        rest = with_manifest({name: body for name, body in files.items() if not name.endswith(gone)})
         status, report = asked(zipped(rest, tmp_path / "b.zip"))
         return status, {line["where"] for line in report["cannot"] if line["code"] == "left_out"}
 
     assert without() == (0, set())
     handovers = "logs/QH/handovers.json"
-    kinds = {re.sub(r"[0-9]+|(?<=data/).*\.", "", name): name for name in whole}
+    kinds = {re.sub(r"[0-9]+|(?<=data/).*\.", "", name): name for name in files}
     assert handovers in kinds
     proving = [name for name in kinds.values() if name.startswith("logs/")]
     assert [name for name in proving if without(name)[0] != 1] == []

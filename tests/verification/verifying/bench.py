@@ -125,38 +125,40 @@ class Bench:
     def files(self) -> dict[str, bytes]:
         """The bundle's files with their manifest."""
         base, tree, size = f"logs/{self.log}", self.tree, len(self.entries)
-        made: dict[str, bytes] = {
+        bundle_files: dict[str, bytes] = {
             "index.html": self.page(),
             "data/ledger.csv": self.ledger(),
             f"{base}/key": "".join(f"{s.line}\n" for s in self.signers).encode(),
             f"{base}/checkpoint": self.note().encode(),
         }
         for tile in tiles.all_tiles(size):
-            made[f"{base}/{tile.path}"] = tree.tile(tile.level, tile.index, tile.width)
-        for told in self.told:
-            index = told["index"]
-            made[f"{base}/disclosures/{index}.json"] = json.dumps(told, ensure_ascii=False).encode()
-            made[f"{base}/proofs/{index}.json"] = json.dumps(self.proof(index, tree)).encode()
+            bundle_files[f"{base}/{tile.path}"] = tree.tile(tile.level, tile.index, tile.width)
+        for disclosure in self.told:
+            index = disclosure["index"]
+            bundle_files[f"{base}/disclosures/{index}.json"] = json.dumps(
+                disclosure, ensure_ascii=False
+            ).encode()
+            bundle_files[f"{base}/proofs/{index}.json"] = json.dumps(self.proof(index, tree)).encode()
         for (index, name), body in self.attached.items():
-            made[f"{base}/parts/{index}/{name}"] = body
-        return with_manifest(made, self.of, {self.log: {"size": size, "root": tree.root(size).hex()}})
+            bundle_files[f"{base}/parts/{index}/{name}"] = body
+        return with_manifest(bundle_files, self.of, {self.log: {"size": size, "root": tree.root(size).hex()}})
 
     def page(self) -> bytes:
         """What people read: a line for each disclosure, with its link and its sentence."""
         lines = []
-        for told in self.told:
-            where = f"logs/{self.log}/disclosures/{told['index']}.json"
-            text = told["parts"]["text"]
+        for disclosure in self.told:
+            where = f"logs/{self.log}/disclosures/{disclosure['index']}.json"
+            text = disclosure["parts"]["text"]
             lines.append(
-                f'<li><a href="{where}">{told["index"]}</a> {escape(text["text"]) if text else ""}</li>'
+                f'<li><a href="{where}">{disclosure["index"]}</a> {escape(text["text"]) if text else ""}</li>'
             )
         return f"<!doctype html><title>evidence</title><ol>{''.join(lines)}</ol>".encode()
 
     def ledger(self) -> bytes:
         """The ledger's table, by hand: its columns are those of the data dictionary."""
         rows = {"number": "at,act,from_account,to_account,amount_cny,about_kind,about,disclosure"}
-        for told in self.told:
-            entry, facts = json.loads(told["entry"]), told["parts"]["facts"]
+        for disclosure in self.told:
+            entry, facts = json.loads(disclosure["entry"]), disclosure["parts"]["facts"]
             kind, _, code = entry["subject"].partition(":")
             if (
                 not kind
@@ -168,10 +170,20 @@ class Bench:
             with suppress(
                 ArithmeticError, LookupError, TypeError, ValueError
             ):  # edited facts may be anything
-                for one in json.loads(facts["text"])["postings"]:
-                    amount = f"{one['fen'] // 100}.{one['fen'] % 100:02d}"
-                    shown = [entry["issued_at"], one["act"], one["from"], one["to"], amount, kind, code]
-                    rows.setdefault(str(one["number"]), ",".join([*shown, f"{self.log}-{told['index']}"]))
+                for posting in json.loads(facts["text"])["postings"]:
+                    amount = f"{posting['fen'] // 100}.{posting['fen'] % 100:02d}"
+                    shown = [
+                        entry["issued_at"],
+                        posting["act"],
+                        posting["from"],
+                        posting["to"],
+                        amount,
+                        kind,
+                        code,
+                    ]
+                    rows.setdefault(
+                        str(posting["number"]), ",".join([*shown, f"{self.log}-{disclosure['index']}"])
+                    )
         return "".join(["\ufeff", *(f"{number},{row}\r\n" for number, row in rows.items())]).encode()
 
     def proof(self, index: int, tree: Tree) -> dict[str, Any]:
@@ -195,8 +207,8 @@ def with_manifest(
     named: dict[str, Any] = {
         path: sha256(body).hexdigest() for path, body in files.items() if path != "manifest.json"
     }
-    told = {"v": 1, "of": of or before["of"], "logs": logs or before["logs"], "files": named}
-    return {**files, "manifest.json": canonical.dump(told)}
+    manifest = {"v": 1, "of": of or before["of"], "logs": logs or before["logs"], "files": named}
+    return {**files, "manifest.json": canonical.dump(manifest)}
 
 
 def zipped(files: Mapping[str, bytes], path: Path, method: int = zipfile.ZIP_STORED) -> Path:

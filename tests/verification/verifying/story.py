@@ -45,21 +45,21 @@ def story(
     **bench: Any,
 ) -> Bench:
     """Tell it, with `edits` made before hashing; steps named in `without` are left out."""
-    told = Bench(edits=edits or {}, entry_edits=entry_edits or {}, **bench)
-    told.add(
+    log = Bench(edits=edits or {}, entry_edits=entry_edits or {}, **bench)
+    log.add(
         "calendar.version",
         {"version": "3", "zone": "Asia/Shanghai", "years": [2026], "provisional": [], "days": DAYS},
         "place:FT",
         "2026-01-05T09:00:00+08:00",
     )
-    _open(told)
-    _vote(told, without)
-    _notices(told, without)
-    _build(told)
-    _forum(told)
-    _supervise(told)
-    _evaluation(told)
-    photo = told.add(
+    _open(log)
+    _vote(log, without)
+    _notices(log, without)
+    _build(log)
+    _forum(log)
+    _supervise(log)
+    _evaluation(log)
+    photo = log.add(
         "project.milestone",
         {"milestone": 1},
         f"project:{PROJECT}",
@@ -70,7 +70,7 @@ def story(
         },
     )
     if "redaction" not in without:
-        told.add(
+        log.add(
             "redaction",
             {
                 "redaction": "QH-26-R1",
@@ -84,41 +84,39 @@ def story(
             f"project:{PROJECT}",
             "2026-07-03T10:00:00+08:00",
         )
-    told.withhold(photo, "name-1")
-    return told
+    log.withhold(photo, "name-1")
+    return log
 
 
 def _post(number: int, act: str, gives: str, receives: str, fen: int) -> dict[str, Any]:
     return {"act": act, "fen": fen, "from": gives, "number": number, "to": receives}
 
 
-def _open(told: Bench) -> None:
+def _open(log: Bench) -> None:
     opened = [
         _post(1, "open", "grant", "pool", 20_000_000),
         _post(2, "open", "pool", "variation_reserve", 1_000_000),
     ]
-    told.add(
-        "money.open", {"cycle": CYCLE, "postings": opened}, f"cycle:{CYCLE}", "2026-01-06T09:00:00+08:00"
-    )
-    told.add(
+    log.add("money.open", {"cycle": CYCLE, "postings": opened}, f"cycle:{CYCLE}", "2026-01-06T09:00:00+08:00")
+    log.add(
         "money.month",
         {
             "cycle": CYCLE,
             "balances": {"grant": -20_000_000, "pool": 19_000_000, "variation_reserve": 1_000_000},
-            "postings": [{**one, "subject": f"cycle:{CYCLE}"} for one in opened],
+            "postings": [{**posting, "subject": f"cycle:{CYCLE}"} for posting in opened],
         },
         f"cycle:{CYCLE}",
         "2026-02-01T08:00:00+08:00",
     )
 
 
-def _vote(told: Bench, without: frozenset[str]) -> None:
-    digest = _freeze(told)
-    order = _lot(told, without)
-    _count(told, digest, order)
+def _vote(log: Bench, without: frozenset[str]) -> None:
+    digest = _freeze(log)
+    order = _lot(log, without)
+    _count(log, digest, order)
 
 
-def _freeze(told: Bench) -> str:
+def _freeze(log: Bench) -> str:
     frozen: dict[str, Any] = {
         "round": ROUND,
         "projects": [
@@ -134,7 +132,7 @@ def _freeze(told: Bench) -> str:
         "resolve_by": "residents",
     }
     digest = canonical.sha256_of(frozen).hex()
-    told.add(
+    log.add(
         "round.frozen",
         {**frozen, "hash": digest, "public_key": "11" * 32},
         SUBJECT,
@@ -143,14 +141,14 @@ def _freeze(told: Bench) -> str:
     return digest
 
 
-def _lot(told: Bench, without: frozenset[str]) -> list[str]:
+def _lot(log: Bench, without: frozenset[str]) -> list[str]:
     codes = {
         "0a0a0a0a0a0a0a0a": "FT-LH-2026-001",
         "1b1b1b1b1b1b1b1b": "FT-LH-2026-002",
         "2c2c2c2c2c2c2c2c": "FT-LH-2026-003",
     }
     population = lots.population_hash(codes)
-    prepared = told.add(
+    prepared = log.add(
         "lot.prepared",
         {
             "lot": "ab12",
@@ -163,13 +161,13 @@ def _lot(told: Bench, without: frozenset[str]) -> list[str]:
         SUBJECT,
         "2026-03-12T09:00:00+08:00",
     )
-    root = told.tree.root(prepared + 1)
-    told.add(
+    root = log.tree.root(prepared + 1)
+    log.add(
         "round.tie", {"round": ROUND, "lot": "ab12", "codes": codes}, SUBJECT, "2026-03-12T09:00:00+08:00"
     )
     drawn = lots.draw(codes, root, "042")
     if "lot.drawn" not in without:
-        told.add(
+        log.add(
             "lot.drawn",
             {
                 "lot": "ab12",
@@ -189,14 +187,14 @@ def _lot(told: Bench, without: frozenset[str]) -> list[str]:
 FORUM = "FT-LH-2026-T01"
 
 
-def _forum(told: Bench) -> None:
+def _forum(log: Bench) -> None:
     """Four of twelve drawn for a forum, balanced by sex; the first declines."""
     at, subject = "2026-06-0%d", f"forum:{FORUM}"
     cells: dict[str, draw_rules.Cell] = {f"{n:016x}": ("female" if n < 6 else "male",) for n in range(12)}
     limits = draw_rules.quotas(cells, ("sex",), 4)
     population = lots.population_hash(cells)
     both = {"forum": FORUM, "population": population.hex()}
-    told.add(
+    log.add(
         "forum.population",
         {
             **both,
@@ -213,9 +211,9 @@ def _forum(told: Bench) -> None:
         subject,
         at % 1 + "T09:00:00+08:00",
     )
-    order = _draw(told, population, cells, subject, "cd34", "participants")
+    order = _draw(log, population, cells, subject, "cd34", "participants")
     chosen = draw_rules.pick(order, cells, ("sex",), limits, 4).chosen
-    told.add(
+    log.add(
         "forum.drawn",
         {
             **both,
@@ -228,7 +226,7 @@ def _forum(told: Bench) -> None:
         at % 1 + "T21:00:00+08:00",
     )
     asked = draw_rules.replacement(order, cells, ("sex",), limits, chosen[1:], chosen)
-    told.add(
+    log.add(
         "forum.replaced",
         {"asked_next": asked, "forum": FORUM, "gone": chosen[0], "gone_because": "decline"},
         subject,
@@ -236,7 +234,7 @@ def _forum(told: Bench) -> None:
     )
 
 
-def _supervise(told: Bench) -> None:
+def _supervise(log: Bench) -> None:
     """Two of six are seated, one of them for the grid; the first leaves, and one cannot take over."""
     subject, at = f"project:{PROJECT}", "2026-06-03T%02d:00:00+08:00"
     codes = [f"{n:016x}" for n in range(200, 206)]
@@ -245,32 +243,32 @@ def _supervise(told: Bench) -> None:
         code: seat_rules.Standing(code, "resident", code == order[3], f"{n // 2:016x}")
         for n, code in enumerate(codes)
     }
-    told.add(
+    log.add(
         "supervision.population",
         {
             "grid": "FT-LH-G1",
-            "households": {code: one.household for code, one in people.items()},
-            "in_grid": [code for code, one in people.items() if one.near],
+            "households": {code: candidate.household for code, candidate in people.items()},
+            "in_grid": [code for code, candidate in people.items() if candidate.near],
             "lot": "ab78",
             "places": 2,
-            "tiers": {code: one.tier for code, one in people.items()},
+            "tiers": {code: candidate.tier for code, candidate in people.items()},
         },
         subject,
         at % 8,
     )
-    drawn = _draw(told, lots.population_hash(codes), codes, subject, "ab78", "supervisors")
+    drawn = _draw(log, lots.population_hash(codes), codes, subject, "ab78", "supervisors")
     waiting = [people[code] for code in drawn]
     first = seat_rules.seated(waiting, [], 2)
     away = first[0]
-    left = [one for one in waiting if one not in first]
+    left = [candidate for candidate in waiting if candidate not in first]
     then = [first[1], *seat_rules.seated(left[1:], [first[1]], 1)]
     for hour, office, gone, passed in ((22, first, [], []), (23, then, [away], [left[0]])):
-        told.add(
+        log.add(
             "supervision.seats",
             {
-                "in_office": sorted(str(one.who) for one in office),
-                "left_office": [one.who for one in gone],
-                "passed_over": [one.who for one in passed],
+                "in_office": sorted(str(candidate.who) for candidate in office),
+                "left_office": [candidate.who for candidate in gone],
+                "passed_over": [candidate.who for candidate in passed],
                 "reserve": 4,
                 "serving": 2,
             },
@@ -279,11 +277,11 @@ def _supervise(told: Bench) -> None:
         )
 
 
-def _evaluation(told: Bench) -> None:
+def _evaluation(log: Bench) -> None:
     """Twelve of fourteen asked whether a project solved it; the order's second had moved away; ten answer."""
     codes, subject = [f"{n:016x}" for n in range(100, 114)], f"project:{PROJECT}"
-    order = _draw(told, lots.population_hash(codes), codes, subject, "ef56", "evaluation")
-    told.add(
+    order = _draw(log, lots.population_hash(codes), codes, subject, "ef56", "evaluation")
+    log.add(
         "evaluation.asked",
         {
             "drawn": [order[0], *order[2:13]],
@@ -296,7 +294,7 @@ def _evaluation(told: Bench) -> None:
         "2026-06-01T22:00:00+08:00",
     )
     low, high = rules.interval(8, 10)
-    told.add(
+    log.add(
         "notice.E5",
         {
             "answers": 10,
@@ -321,23 +319,23 @@ def _evaluation(told: Bench) -> None:
 
 
 def _draw(
-    told: Bench, population: bytes, cells: Collection[str], subject: str, code: str, purpose: str
+    log: Bench, population: bytes, cells: Collection[str], subject: str, code: str, purpose: str
 ) -> tuple[str, ...]:
     at = "2026-06-0%d"
-    lot = {"lot": code, "population": population.hex(), "purpose": purpose}
+    draw_facts = {"lot": code, "population": population.hex(), "purpose": purpose}
     due = at % 1 + "T20:00:00+08:00"
-    prepared = told.add(
+    prepared = log.add(
         "lot.prepared",
-        {**lot, "codes": sorted(cells), "number_due_at": due, "number_source": "3D"},
+        {**draw_facts, "codes": sorted(cells), "number_due_at": due, "number_source": "3D"},
         subject,
         at % 1 + "T09:00:00+08:00",
     )
-    root = told.tree.root(prepared + 1)
+    root = log.tree.root(prepared + 1)
     drawn = lots.draw(cells, root, "7")
-    told.add(
+    log.add(
         "lot.drawn",
         {
-            **lot,
+            **draw_facts,
             "log_root": root.hex(),
             "number": "7",
             "order": list(drawn.order),
@@ -349,12 +347,12 @@ def _draw(
     return drawn.order
 
 
-def _count(told: Bench, digest: str, order: list[str]) -> None:
+def _count(log: Bench, digest: str, order: list[str]) -> None:
     second = next(code for code in order if code != PROJECT)
     last = next(code for code in order if code not in (PROJECT, second))
     winners = [PROJECT, second]
     votes = {code: BALLOTS.count(code) for code in COSTS}
-    told.add(
+    log.add(
         "round.counted",
         {
             "round": ROUND,
@@ -365,13 +363,13 @@ def _count(told: Bench, digest: str, order: list[str]) -> None:
         SUBJECT,
         "2026-03-12T21:01:00+08:00",
     )
-    told.add(
+    log.add(
         "round.adopted",
         {"round": ROUND, "spent": 11_000_000, "winners": 2},
         SUBJECT,
         "2026-03-20T15:00:00+08:00",
     )
-    told.add(
+    log.add(
         "notice.D3",
         {
             "notice": f"{CYCLE}-D3",
@@ -418,8 +416,8 @@ def period(posted: str, days: int) -> dict[str, Any]:
     }
 
 
-def _objection(told: Bench, step: str, state: str, at: str) -> None:
-    told.add(
+def _objection(log: Bench, step: str, state: str, at: str) -> None:
+    log.add(
         f"objection.{step}",
         {
             "objection": f"{CYCLE}-D3-O1",
@@ -433,11 +431,11 @@ def _objection(told: Bench, step: str, state: str, at: str) -> None:
     )
 
 
-def _notices(told: Bench, without: frozenset[str]) -> None:
-    _objection(told, "received", "received", "2026-05-06T10:00:00+08:00")
+def _notices(log: Bench, without: frozenset[str]) -> None:
+    _objection(log, "received", "received", "2026-05-06T10:00:00+08:00")
     first = counted("2026-04-28T10:00:00+08:00", 5)
     more = notice_period(first.ends - datetime.resolution, 2, CALENDAR)  # two working days were lost
-    told.add(
+    log.add(
         "notice.extended",
         {
             "notice": f"{CYCLE}-D3",
@@ -450,10 +448,10 @@ def _notices(told: Bench, without: frozenset[str]) -> None:
         f"cycle:{CYCLE}-D3",
         "2026-05-08T10:00:00+08:00",
     )
-    told.add("notice.letter_box", {"notice": f"{CYCLE}-D3"}, f"cycle:{CYCLE}-D3", more.ends.isoformat())
+    log.add("notice.letter_box", {"notice": f"{CYCLE}-D3"}, f"cycle:{CYCLE}-D3", more.ends.isoformat())
     if "objection.settled" not in without:
-        _objection(told, "settled", "settled", more.ends.isoformat())
-    told.add(
+        _objection(log, "settled", "settled", more.ends.isoformat())
+    log.add(
         "notice.released",
         {
             "notice": f"{CYCLE}-D3",
@@ -465,21 +463,21 @@ def _notices(told: Bench, without: frozenset[str]) -> None:
         f"cycle:{CYCLE}-D3",
         more.gate_confirmed.isoformat(),
     )
-    told.add(
+    log.add(
         "notice.D3",
         {"notice": f"{CYCLE}-D3.2", "period": period("2026-06-01T10:00:00+08:00", 3)},
         f"cycle:{CYCLE}-D3.2",
         "2026-06-01T10:00:00+08:00",
-        supersedes=next(t["index"] for t in told.told if '"notice.D3"' in t["entry"]),
+        supersedes=next(t["index"] for t in log.told if '"notice.D3"' in t["entry"]),
     )
 
 
-def _build(told: Bench) -> None:
+def _build(log: Bench) -> None:
     subject = f"project:{PROJECT}"
     cycle = f"cycle:{CYCLE}"
 
-    def money(act: str, of: str, at: str, *postings: dict[str, Any], **facts: Any) -> None:
-        told.add(f"money.{act}", {"cycle": CYCLE, "postings": list(postings), **facts}, of, at)
+    def money(act: str, owner: str, at: str, *postings: dict[str, Any], **facts: Any) -> None:
+        log.add(f"money.{act}", {"cycle": CYCLE, "postings": list(postings), **facts}, owner, at)
 
     def invoice(number: str) -> dict[str, str]:
         return {"issuer": "91440300DEMO000031", "number": number}
@@ -488,7 +486,7 @@ def _build(told: Bench) -> None:
     money(
         "commit", subject, "2026-06-10T09:00:00+08:00", _post(4, "commit", "reserved", "committed", 7_000_000)
     )
-    _quoted(told, subject)
+    _quoted(log, subject)
     contract = [
         _post(5, "contract", "committed", "contracted", 6_900_000),
         _post(6, "contract", "committed", "pool", 100_000),
@@ -519,7 +517,7 @@ def _build(told: Bench) -> None:
         hands=HANDS,
         invoice=invoice("002"),
     )
-    _settle(told, [_post(4, "commit", "reserved", "committed", 7_000_000), *contract, *pays, extra, *rest])
+    _settle(log, [_post(4, "commit", "reserved", "committed", 7_000_000), *contract, *pays, extra, *rest])
     money(
         "release_retention",
         subject,
@@ -530,39 +528,39 @@ def _build(told: Bench) -> None:
     )
 
 
-def _quoted(told: Bench, subject: str) -> None:
+def _quoted(log: Bench, subject: str) -> None:
     """One firm quoted, and was awarded."""
     opens = "2026-06-15T10:00:00+08:00"
-    words = "含安装和一年质保"
-    one = Quoted(PROJECT, 1, "91440300DEM0000014", 6_900_000, 30, words, "ab" * 16)
+    text = "含安装和一年质保"
+    quotation = Quoted(PROJECT, 1, "91440300DEM0000014", 6_900_000, 30, text, "ab" * 16)
     invited = {"attempt": 1, "method": "single", "opens_at": opens, "text": "请报价"}
-    told.add("project.invite", invited, subject, "2026-06-11T09:00:00+08:00")
+    log.add("project.invite", invited, subject, "2026-06-11T09:00:00+08:00")
     quoted = {
-        "days": one.days,
-        "fen": one.fen,
-        "contractor": one.contractor,
+        "days": quotation.days,
+        "fen": quotation.fen,
+        "contractor": quotation.contractor,
         "name": "青禾安居",
-        "salt": one.salt,
+        "salt": quotation.salt,
     }
-    told.add(
+    log.add(
         "project.opened",
         {
             "independent": 1,
             "number": 1,
-            "quotations": [{**quoted, "receipt": one.receipt(), "text": {"part": "said-1"}}],
+            "quotations": [{**quoted, "receipt": quotation.receipt(), "text": {"part": "said-1"}}],
             "tied": [],
         },
         subject,
         opens,
-        parts={"said-1": ("text/plain", words.encode())},
+        parts={"said-1": ("text/plain", text.encode())},
     )
-    told.add(
+    log.add(
         "notice.E1",
         {
             "notice": f"{PROJECT}-E1",
             "period": {"calendar": "3", "days": None, "ends_at": None, "provisional": False},
-            "contractor": {"credit_code": one.contractor, "name": "青禾安居"},
-            "fen": one.fen,
+            "contractor": {"credit_code": quotation.contractor, "name": "青禾安居"},
+            "fen": quotation.fen,
             "independent": 1,
             "quotations": 1,
             "reason": "报价合理",
@@ -573,12 +571,12 @@ def _quoted(told: Bench, subject: str) -> None:
     )
 
 
-def _settle(told: Bench, before: list[dict[str, Any]]) -> None:
+def _settle(log: Bench, before: list[dict[str, Any]]) -> None:
     subject = f"project:{PROJECT}"
     settled = _post(11, "settle", "contracted", "pool", 100_000)
     facts = {"cycle": CYCLE, "postings": [settled]}
-    told.add("money.settle", facts, subject, "2026-08-20T09:00:00+08:00")
-    told.add(
+    log.add("money.settle", facts, subject, "2026-08-20T09:00:00+08:00")
+    log.add(
         "notice.E4",
         {
             "notice": f"{PROJECT}-E4",
@@ -593,7 +591,7 @@ def _settle(told: Bench, before: list[dict[str, Any]]) -> None:
         f"project:{PROJECT}-E4",
         "2026-08-21T09:00:00+08:00",
     )
-    told.add(
+    log.add(
         "money.month",
         {
             "cycle": CYCLE,

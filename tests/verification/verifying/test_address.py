@@ -27,25 +27,25 @@ Answers = dict[str, bytes | tuple[int, str]]
 def addresses(bench: Bench) -> Answers:
     """What an application answers about the bench's log."""
     log, size, tree = bench.log, len(bench.entries), bench.tree
-    made: Answers = {
+    responses: Answers = {
         "/log": json.dumps([{"id": log, "origin": bench.signers[0].name, "size": size}]).encode(),
         f"/log/{log}/key": "".join(f"{s.line}\n" for s in bench.signers).encode(),
         f"/log/{log}/checkpoint": bench.note().encode(),
     }
     for tile in tiles.all_tiles(size):
-        made[f"/log/{log}/{tile.path}"] = tree.tile(tile.level, tile.index, tile.width)
+        responses[f"/log/{log}/{tile.path}"] = tree.tile(tile.level, tile.index, tile.width)
     for start in range(0, size, 256):
         lines = []
-        for told in bench.told[start : start + 256]:
-            told = json.loads(json.dumps(told))
-            for name, part in told["parts"].items():
+        for disclosure in bench.told[start : start + 256]:
+            disclosure = json.loads(json.dumps(disclosure))
+            for name, part in disclosure["parts"].items():
                 if part and "file" in part:
                     part["file"] = f"parts/{name}"
-            lines.append(json.dumps(told, ensure_ascii=False))
-        made[f"/disclosures/{log}/batch/{start // 256}.jsonl"] = "\n".join([*lines, ""]).encode()
+            lines.append(json.dumps(disclosure, ensure_ascii=False))
+        responses[f"/disclosures/{log}/batch/{start // 256}.jsonl"] = "\n".join([*lines, ""]).encode()
     for (index, name), body in bench.attached.items():
-        made[f"/disclosures/{log}/{index}/parts/{name}"] = body
-    return made
+        responses[f"/disclosures/{log}/{index}/parts/{name}"] = body
+    return responses
 
 
 @pytest.fixture
@@ -126,8 +126,8 @@ def test_entries_of_a_log_that_was_never_signed_are_checked_against_the_next(ser
     first, other = story(), story({("money.pay", 1): put("001", "invoice", "number")})
     listed = json.dumps([{"id": "QH", "size": 0}, {"id": "QH-2"}]).encode()
     second = going_on(first, leaves=first.tree.levels[0], signed_size=0, signed_root=None)
-    for told, status in ((first, 0), (other, 1)):
-        given = {path: body for path, body in addresses(told).items() if path.startswith("/disclosures")}
+    for log, status in ((first, 0), (other, 1)):
+        given = {path: body for path, body in addresses(log).items() if path.startswith("/disclosures")}
         ended, report = asked(serve(given | addresses(second) | {"/log": listed}))
         assert (ended, ("consistency", "unsigned_named") in found(report, "cannot")) == (status, True)
 

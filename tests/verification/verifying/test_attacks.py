@@ -55,9 +55,9 @@ def test_every_byte_of_the_manifest_flipped_is_found(tmp_path: Path) -> None:
         "money.open", {"postings": [], "cycle": "FT-LH-2026"}, "cycle:FT-LH-2026", "2026-01-06T09:00:00+08:00"
     )
     files = bench.files()
-    whole, missed = files["manifest.json"], []
-    for at in range(len(whole)):
-        body = bytearray(whole)
+    manifest, missed = files["manifest.json"], []
+    for at in range(len(manifest)):
+        body = bytearray(manifest)
         body[at] ^= 1
         if asked(zipped({**files, "manifest.json": bytes(body)}, tmp_path / "flipped.zip"))[0] == 0:
             missed.append((at, bytes(body[max(0, at - 9) : at + 9])))
@@ -145,13 +145,13 @@ def test_an_old_log_replayed(ask: Ask, tmp_path: Path) -> None:
 )
 def test_against_the_paper(ask: Ask, change: dict[str, str], expected: set[tuple[str, str]]) -> None:
     bench = story()
-    said = {
+    link_fields = {
         "h": json.loads(bench.entries[9])["content"].removeprefix("sha256:"),
         "s": "15",
         "r": bench.tree.root(15).hex(),
         "k": sha256(SIGNER.verifier.public).hexdigest()[:16],
     }
-    fragment = "&".join(f"{key}={value}" for key, value in {**said, **change}.items())
+    fragment = "&".join(f"{key}={value}" for key, value in {**link_fields, **change}.items())
     _, report = ask(bench.files(), "--at-least", f"https://example.org/v/QH/9#{fragment}")
     assert found(report) == expected
 
@@ -187,8 +187,8 @@ def test_a_forged_log_with_a_key_of_its_own_never_looks_proved(ask: Ask) -> None
 
     status, report = ask(forged.files())
     assert (status, unproved in found(report, "cannot")) == (0, True)
-    told = next(line["what"] for line in report["cannot"] if line["code"] == "key_unproved")
-    assert note.fingerprint(OTHER.verifier.public) in told
+    message = next(line["what"] for line in report["cannot"] if line["code"] == "key_unproved")
+    assert note.fingerprint(OTHER.verifier.public) in message
     assert unproved in found(ask(forged.files(), "--at-least", f"9:{forged.tree.root(9).hex()}")[1], "cannot")
     status, report = ask(forged.files(), "--at-least", sheet(forged, SIGNER))
     assert (status, ("consistency", "sheet_key") in found(report), unproved in found(report, "cannot")) == (

@@ -64,10 +64,10 @@ def test_more_than_the_ballot_said_is_not_committed_whether_or_not_a_contract_fo
     frozen(bench, f"{CYCLE}-R1", 400)
     frozen(bench, f"{CYCLE}-R2", 500)
     post(bench, 1, "commit", "reserved", "committed", fen)
-    said = too_much(ask(bench.files())[1])
-    assert len(said) == wrong
+    findings = too_much(ask(bench.files())[1])
+    assert len(findings) == wrong
     post(bench, 2, "contract", "committed", "contracted", 500)
-    assert too_much(ask(bench.files())[1]) == said
+    assert too_much(ask(bench.files())[1]) == findings
 
 
 @pytest.mark.parametrize(
@@ -98,11 +98,11 @@ def test_a_commitment_in_the_next_log_is_compared_with_the_ballot_at_its_contrac
     assert len(too_much(ask(together(first, second))[1])) == 1
 
 
-def evaluated(ask: Ask, cycle: str, pack: dict[str, int], *, hide: bool = False) -> list[str]:
+def evaluated(ask: Ask, cycle: str, ruleset: dict[str, int], *, hide: bool = False) -> list[str]:
     """What is found of the story's evaluation (10 answers at least, 60 %) after a rule pack."""
     bench = story()
     period = facts_of(bench, "notice.E5")["period"]
-    facts = {"cycle": cycle, "notice": f"{cycle}-C1", "pack": pack, "period": period}
+    facts = {"cycle": cycle, "notice": f"{cycle}-C1", "pack": ruleset, "period": period}
     index = bench.add("notice.C1", facts, f"cycle:{cycle}-C1", AT)
     again(bench, "notice.E5")
     return faults(ask, bench, *([index] if hide else []))
@@ -110,11 +110,11 @@ def evaluated(ask: Ask, cycle: str, pack: dict[str, int], *, hide: bool = False)
 
 @pytest.mark.parametrize("other", [{"solved": 9000}, {"evaluation_least": 11}])
 def test_an_evaluation_is_judged_by_the_rule_pack_of_its_own_cycle(ask: Ask, other: dict[str, int]) -> None:
-    pack = {"solved": 6000, "evaluation_least": 10}
-    assert evaluated(ask, CYCLE, pack) == []
-    assert evaluated(ask, CYCLE, pack | other) == ["other_rule"]
-    assert evaluated(ask, "FT-LH-2027", pack | other) == []
-    assert evaluated(ask, CYCLE, pack | other, hide=True) == []
+    ruleset = {"solved": 6000, "evaluation_least": 10}
+    assert evaluated(ask, CYCLE, ruleset) == []
+    assert evaluated(ask, CYCLE, ruleset | other) == ["other_rule"]
+    assert evaluated(ask, "FT-LH-2027", ruleset | other) == []
+    assert evaluated(ask, CYCLE, ruleset | other, hide=True) == []
 
 
 def test_a_rule_that_a_pack_does_not_have_yet_is_not_compared(ask: Ask) -> None:

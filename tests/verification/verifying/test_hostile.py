@@ -43,15 +43,17 @@ def raw_zip(
     out, listing = io.BytesIO(), io.BytesIO()
     for name, packed in members:
         offset = 0 if same_place else out.tell()
-        told = len(packed) if size is None else size
+        declared_size = len(packed) if size is None else size
         crc = zlib.crc32(packed)
         if not same_place or not out.tell():
             out.write(
-                struct.pack(LOCAL, b"PK\3\4", 20, flags, method, 0, 33, crc, len(packed), told, len(name), 0)
+                struct.pack(
+                    LOCAL, b"PK\3\4", 20, flags, method, 0, 33, crc, len(packed), declared_size, len(name), 0
+                )
             )
             out.write(name + packed)
         listing.write(struct.pack(
-            CENTRAL, b"PK\1\2", 0x0314 if unix else 20, 20, flags, method, 0, 33, crc, len(packed), told,
+            CENTRAL, b"PK\1\2", 0x0314 if unix else 20, 20, flags, method, 0, 33, crc, len(packed), declared_size,
             len(name), 0, 0, 0, 0, unix << 16, offset,
         ) + name)  # fmt: skip
     out.write(ending(listing.getvalue(), out.tell(), len(members) if count is None else count))
@@ -70,8 +72,8 @@ def ending(listing: bytes, at: int, count: int) -> bytes:
 
 
 def deflated(body: bytes) -> bytes:
-    pack = zlib.compressobj(1, zlib.DEFLATED, -15)
-    return pack.compress(body) + pack.flush()
+    compressor = zlib.compressobj(1, zlib.DEFLATED, -15)
+    return compressor.compress(body) + compressor.flush()
 
 
 MANIFEST = (b"manifest.json", b"{}")
@@ -155,10 +157,10 @@ def test_a_damaged_file_is_named_and_the_rest_still_checked(tmp_path: Path) -> N
 
 
 def test_a_million_files_are_refused_before_they_are_kept(tmp_path: Path) -> None:
-    one = struct.pack(CENTRAL, b"PK\1\2", 20, 20, 0, 0, 0, 33, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0) + b"a"
-    for said, code in ((10**6, "too_many_files"), (199_999, "path_twice"), (0, "not_a_zip")):
-        path = tmp_path / f"{said}.zip"
-        path.write_bytes(ending(one * 10**6, 0, said))
+    header = struct.pack(CENTRAL, b"PK\1\2", 20, 20, 0, 0, 0, 33, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0) + b"a"
+    for declared, code in ((10**6, "too_many_files"), (199_999, "path_twice"), (0, "not_a_zip")):
+        path = tmp_path / f"{declared}.zip"
+        path.write_bytes(ending(header * 10**6, 0, declared))
         with at_most(100_000):
             status, report = asked(path)
         assert (status, report["unreadable"]["code"]) == (2, code)
@@ -177,14 +179,17 @@ def nested(depth: int) -> str:
 
 
 def _with(part: str, value: str) -> Callable[[dict[str, Any]], bytes]:
-    return lambda told: json.dumps({**told, part: "@"}).replace('"@"', value).encode()
+    return lambda disclosure: json.dumps({**disclosure, part: "@"}).replace('"@"', value).encode()
 
 
 TOLD: dict[str, tuple[Callable[[dict[str, Any]], bytes], tuple[str, str]]] = {
     "not JSON": (lambda _told: b"<html>", ("leaf", "malformed")),
     "a list": (lambda _told: b"[]", ("leaf", "malformed")),
     "not UTF-8": (lambda _told: b'{"log":"\xff"}', ("leaf", "malformed")),
-    "a key twice": (lambda told: json.dumps(told).encode()[:-1] + b',"index":1}', ("leaf", "malformed")),
+    "a key twice": (
+        lambda disclosure: json.dumps(disclosure).encode()[:-1] + b',"index":1}',
+        ("leaf", "malformed"),
+    ),
     "a float": (_with("index", "1.0"), ("leaf", "malformed")),
     "not a number": (_with("index", "NaN"), ("leaf", "malformed")),
     "a huge number": (_with("index", "1" * 100_000), ("leaf", "malformed")),
@@ -197,7 +202,7 @@ TOLD: dict[str, tuple[Callable[[dict[str, Any]], bytes], tuple[str, str]]] = {
     "parts a list": (_with("parts", "[]"), ("content", "malformed")),
     "no entry": (_with("entry", "null"), ("leaf", "malformed")),
     "an entry that is not canonical": (
-        lambda told: json.dumps({**told, "entry": " " + told["entry"]}).encode(),
+        lambda disclosure: json.dumps({**disclosure, "entry": " " + disclosure["entry"]}).encode(),
         ("leaf", "entry_not_canonical"),
     ),
     "a manifest that is none": (_with("manifest", '"{}"'), ("content", "other_content")),
@@ -247,9 +252,9 @@ def test_a_part_said_to_be_elsewhere_is_not_followed(ask: Ask) -> None:
     files = story().files()
     path = next(p for p in files if "/parts/" in p and p.endswith("photo-1"))
     index = path.split("/")[3]
-    told = json.loads(files[f"logs/QH/disclosures/{index}.json"])
-    told["parts"]["photo-1"]["file"] = "../../../../etc/passwd"
-    raw = json.dumps(told).encode()
+    disclosure = json.loads(files[f"logs/QH/disclosures/{index}.json"])
+    disclosure["parts"]["photo-1"]["file"] = "../../../../etc/passwd"
+    raw = json.dumps(disclosure).encode()
     _, report = ask(with_manifest({**files, f"logs/QH/disclosures/{index}.json": raw}))
     assert found(report) == {("content", "part_elsewhere")}
 

@@ -56,8 +56,8 @@ def test_what_a_file_manager_added_is_named_as_that(tmp_path: Path, added: str) 
     files = story().files() | {added: b"\0"}
     for what in (unpacked(files, tmp_path / "b"), zipped(files, tmp_path / "b.zip", zipfile.ZIP_DEFLATED)):
         status, report = asked(what)
-        told = report["unreadable"]
-        assert (status, told["where"], told["code"]) == (2, added, "file_added")
+        error = report["unreadable"]
+        assert (status, error["where"], error["code"]) == (2, added, "file_added")
 
 
 def test_any_other_file_more_is_a_fault(tmp_path: Path) -> None:

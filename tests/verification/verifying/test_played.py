@@ -89,8 +89,8 @@ def _by_the_command(bodies: Mapping[str, bytes], tmp_path: Path) -> None:
         body[len(body) // 3] ^= 0x01
         status, report = asked(zipped({**bodies, name: bytes(body)}, tmp_path / "flipped.zip"))
         lines = [f"{line['where']} {line['what']}" for line in report.get("findings", [])]
-        told = status == 2 and report["unreadable"]["where"] == name
-        assert told or (status == 1 and any(name in line for line in lines)), name
+        is_unreadable = status == 2 and report["unreadable"]["where"] == name
+        assert is_unreadable or (status == 1 and any(name in line for line in lines)), name
 
 
 def test_a_project_of_it_is_clean_too(inside: Flask, tmp_path: Path) -> None:

@@ -25,8 +25,8 @@ def changed(old: str, new: str) -> Forge:
     return forge
 
 
-def row(words: str) -> Forge:
-    return changed("</ol>", f"<li>{words}</li></ol>")
+def row(html: str) -> Forge:
+    return changed("</ol>", f"<li>{html}</li></ol>")
 
 
 FORGED: dict[str, tuple[str, Forge, str]] = {

@@ -62,5 +62,5 @@ def test_a_counter_entry_takes_back_its_posting_whole_and_once(
     books = {"C": Ledger("C", {1: Posting(1, "contribute", "contributed", "committed", 500, "project:P")})}
     line = {"act": "strike", "from": "committed", "to": "contributed", "fen": fen, "number": 2}
     entry, taken = told("strike", postings=[line], struck=[1], cycle="C"), set()
-    lines = [one for _ in range(times) for one in _struck(entry, books, taken)]
-    assert [one.code for one in lines if isinstance(one, Fault)] == wrong
+    lines = [result for _ in range(times) for result in _struck(entry, books, taken)]
+    assert [result.code for result in lines if isinstance(result, Fault)] == wrong

@@ -87,7 +87,7 @@ def test_exactly_what_it_imports() -> None:
             continue
         for node in ast.walk(ast.parse(body)):
             names = (
-                [one.name for one in node.names]
+                [alias.name for alias in node.names]
                 if isinstance(node, ast.Import)
                 else [node.module or ""]
                 if isinstance(node, ast.ImportFrom)

@@ -25,20 +25,23 @@ def going_on(
     before: Bench, name: str = "QH-2", *, leaves: bytes = b"", late: bool = False, **facts: Any
 ) -> Bench:
     """A log that says it goes on from `before`; `late`: not in its first entry."""
-    made, size = Bench(name, (note.Signer(f"example.org/log/{name}", SIGNER.private),)), len(before.entries)
-    said = {"why": "lost_key", "predecessor": before.log, "predecessor_origin": before.signers[0].name}
+    successor, size = (
+        Bench(name, (note.Signer(f"example.org/log/{name}", SIGNER.private),)),
+        len(before.entries),
+    )
+    predecessor = {"why": "lost_key", "predecessor": before.log, "predecessor_origin": before.signers[0].name}
     signed = {"signed_size": size, "signed_root": before.tree.root(size).hex(), "held_size": size}
     if late:
-        made.add("session.called", {}, f"cycle:{CYCLE}", AT)
+        successor.add("session.called", {}, f"cycle:{CYCLE}", AT)
     parts = {"leaves": ("application/octet-stream", leaves)} if leaves else None
-    made.add("log.begun", said | signed | facts, "place:QH", AT, parts=parts)
-    return made
+    successor.add("log.begun", predecessor | signed | facts, "place:QH", AT, parts=parts)
+    return successor
 
 
 def together(*benches: Bench) -> dict[str, bytes]:
     """One bundle of several logs."""
-    files = {path: body for one in benches for path, body in one.files().items() if path.startswith("logs/")}
-    logs = {one.log: {"size": one.tree.size, "root": one.tree.root(one.tree.size).hex()} for one in benches}
+    files = {path: body for log in benches for path, body in log.files().items() if path.startswith("logs/")}
+    logs = {log.log: {"size": log.tree.size, "root": log.tree.root(log.tree.size).hex()} for log in benches}
     return with_manifest(files, CYCLE, logs)
 
 
@@ -47,20 +50,20 @@ def succeeded(*, named: bool, edits: Edits | None = None, cut: int = 0, **facts:
 
     `cut`: so many signed entries are left out too.
     """
-    whole = story(edits)
-    kinds = [json.loads(raw)["kind"] for raw in whole.entries]
+    full_log = story(edits)
+    kinds = [json.loads(raw)["kind"] for raw in full_log.entries]
     signed, held = kinds.index("money.supplement"), kinds.index("notice.E4")
-    first = Bench(entries=whole.entries[: signed - cut], told=whole.told[: signed - cut])
-    first.attached = {key: body for key, body in whole.attached.items() if key[0] < signed}
-    said = {"signed_size": signed, "signed_root": whole.tree.root(signed).hex(), "held_size": held}
-    leaves = whole.tree.levels[0][32 * signed : 32 * held] if named else b""
-    second = going_on(first, leaves=leaves, **(said | facts))
-    account = whole.told[held]
+    first = Bench(entries=full_log.entries[: signed - cut], told=full_log.told[: signed - cut])
+    first.attached = {key: body for key, body in full_log.attached.items() if key[0] < signed}
+    signed_facts = {"signed_size": signed, "signed_root": full_log.tree.root(signed).hex(), "held_size": held}
+    leaves = full_log.tree.levels[0][32 * signed : 32 * held] if named else b""
+    second = going_on(first, leaves=leaves, **(signed_facts | facts))
+    account = full_log.told[held]
     subject = json.loads(account["entry"])["subject"]
     second.add("notice.E4", json.loads(account["parts"]["facts"]["text"]), subject, AT)
     files = together(first, second)
-    for told in whole.told[signed:held] if named and not cut else ():
-        files[f"logs/QH/disclosures/{told['index']}.json"] = json.dumps(told).encode()
+    for disclosure in full_log.told[signed:held] if named and not cut else ():
+        files[f"logs/QH/disclosures/{disclosure['index']}.json"] = json.dumps(disclosure).encode()
     return with_manifest(files)
 
 
@@ -92,7 +95,9 @@ def test_entries_that_no_log_signed_or_names_are_said_to_be_missing(ask: Ask) ->
 @pytest.mark.parametrize("facts", [{"held_size": 46}, {"predecessor": "QH-0", "signed_size": 0}])
 def test_saying_that_entries_are_missing_excuses_nothing(ask: Ask, facts: dict[str, Any]) -> None:
     first = story()
-    paid = next(told for told in first.told if json.loads(told["entry"])["kind"] == "money.pay")
+    paid = next(
+        disclosure for disclosure in first.told if json.loads(disclosure["entry"])["kind"] == "money.pay"
+    )
     first.withhold(paid["index"], "text")
     second = going_on(first, **facts)
     again = json.loads(paid["parts"]["facts"]["text"])
@@ -168,8 +173,10 @@ def test_a_lot_drawn_in_the_next_log_is_bound_to_the_root_of_the_one_before(
     index = [json.loads(raw)["kind"] for raw in first.entries].index("lot.prepared")
     facts, root = json.loads(first.told[index]["parts"]["facts"]["text"]), first.tree.root(index + 1 + later)
     drawn, second = lots.draw(facts["codes"], root, "042"), going_on(first)
-    said = {"log_root": root.hex(), "number": "042", "order": list(drawn.order), "seed": drawn.seed.hex()}
-    second.add("lot.drawn", {key: facts[key] for key in ("lot", "population", "purpose")} | said, SUBJECT, AT)
+    result = {"log_root": root.hex(), "number": "042", "order": list(drawn.order), "seed": drawn.seed.hex()}
+    second.add(
+        "lot.drawn", {key: facts[key] for key in ("lot", "population", "purpose")} | result, SUBJECT, AT
+    )
     report = ask(together(first, second))[1]
     assert {line for line in found(report) | found(report, "cannot") if line[0] == "lot"} == faults
 
@@ -179,14 +186,14 @@ def test_the_tenth_log_comes_after_the_ninth(ask: Ask) -> None:
     for number in range(2, 11):
         logs.append(going_on(logs[-1], f"QH-{number}"))
     status, report = ask(together(*logs))
-    assert (status, list(report["logs"])) == (0, [one.log for one in logs])
+    assert (status, list(report["logs"])) == (0, [log.log for log in logs])
 
 
 def test_the_last_line_says_what_the_verdict_does_not_cover(tmp_path: Path) -> None:
     def last(files: dict[str, bytes]) -> str:
         return lines(verify(str(zipped(with_manifest(files), tmp_path / "b.zip"))), "en")[-1]
 
-    whole, gone = story().files(), ("/1.json", "/2.json", "index.html", "ledger.csv")
-    assert "left out" not in last(whole)
-    assert "left out" in last({path: body for path, body in whole.items() if not path.endswith(gone)})
+    complete, gone = story().files(), ("/1.json", "/2.json", "index.html", "ledger.csv")
+    assert "left out" not in last(complete)
+    assert "left out" in last({path: body for path, body in complete.items() if not path.endswith(gone)})
     assert "never signed" in last(succeeded(named=False))

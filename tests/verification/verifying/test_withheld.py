@@ -68,7 +68,11 @@ def test_only_a_step_that_can_end_an_objection_leaves_its_gate_untold(
     bench = story(
         {("objection.received", 0): last_known}, {("objection.settled", 0): put(f"objection.{step}", "kind")}
     )
-    settled = next(one["index"] for one in bench.told if '"state":"settled"' in one["parts"]["facts"]["text"])
+    settled = next(
+        disclosure["index"]
+        for disclosure in bench.told
+        if '"state":"settled"' in disclosure["parts"]["facts"]["text"]
+    )
     report = ask(withheld(bench, settled).files())[1]
     assert found(report) == ({("gate", "held")} if held else set())
     assert ("gate", "rests_withheld") in found(report, "cannot")
@@ -186,8 +190,8 @@ def faults(ask: Ask, bench: Bench, *hidden: int) -> list[str]:
 def longer(bench: Bench, ended: datetime) -> Lengthened:
     """D3 of the story runs once more."""
     more = by_days(ended, 5, CALENDAR)
-    told = {"ended_at": ended.isoformat(), "ends_at": more.ends.isoformat()}
-    again(bench, "notice.extended", **told, extended_for="unposted")
+    dates = {"ended_at": ended.isoformat(), "ends_at": more.ends.isoformat()}
+    again(bench, "notice.extended", **dates, extended_for="unposted")
     return more
 
 
@@ -246,8 +250,8 @@ def test_a_withheld_step_ends_one_objection_at_most(ask: Ask, steps: str, held: 
 
 def moved(bench: Bench, number: int, act: str, gives: str, receives: str, **facts: Any) -> int:
     posting = {"act": act, "fen": 1, "from": gives, "number": number, "to": receives}
-    told = {"cycle": CYCLE, "postings": [posting], **facts}
-    return bench.add(f"money.{act}", told, f"project:{PROJECT}", LATE)
+    entry_facts = {"cycle": CYCLE, "postings": [posting], **facts}
+    return bench.add(f"money.{act}", entry_facts, f"project:{PROJECT}", LATE)
 
 
 @pytest.mark.parametrize(("invoices", "twice"), [(["001"], 0), (["001", "002"], 1), (["001", "001"], 1)])
@@ -319,7 +323,9 @@ def test_a_forum_asks_on_after_a_withheld_replacement(ask: Ask) -> None:
     bench = story()
     first, drawn = facts_of(bench, "forum.replaced"), facts_of(bench, "forum.drawn")["drawn"]
     cells = {
-        code: (one["sex"],) for one in facts_of(bench, "forum.population")["cells"] for code in one["codes"]
+        code: (cell["sex"],)
+        for cell in facts_of(bench, "forum.population")["cells"]
+        for code in cell["codes"]
     }
     order, limits = facts_of(bench, "lot.drawn", 1)["order"], draw_rules.quotas(cells, ("sex",), 4)
     asked = draw_rules.replacement(order, cells, ("sex",), limits, drawn[1:], [*drawn, first["asked_next"]])

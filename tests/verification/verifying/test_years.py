@@ -21,7 +21,7 @@ def post(number: int, act: str, gives: str, receives: str, fen: int) -> dict[str
 
 def years(edits: dict[tuple[str, int], Edit] | None = None, *, twice: bool = False) -> Bench:
     """¥1,000 came in, ¥200 were carried over and brought in by the next year."""
-    told = Bench(edits=edits or {})
+    log = Bench(edits=edits or {})
     ended = [
         post(1, "open", "grant", "pool", 100_000),
         post(2, "carry", "pool", "carried", 20_000),
@@ -29,17 +29,17 @@ def years(edits: dict[tuple[str, int], Edit] | None = None, *, twice: bool = Fal
     ]
     for n, line in enumerate(ended):
         facts = {"cycle": BEFORE, "postings": [line]}
-        told.add(f"money.{line['act']}", facts, f"cycle:{BEFORE}", f"2026-12-0{n + 1}T09:00:00+08:00")
+        log.add(f"money.{line['act']}", facts, f"cycle:{BEFORE}", f"2026-12-0{n + 1}T09:00:00+08:00")
     sums = add_up(Moved(f"cycle:{BEFORE}", p["act"], p["from"], p["to"], p["fen"]) for p in ended).told()
-    told.add("money.year", {"cycle": BEFORE, **sums}, f"cycle:{BEFORE}", "2026-12-04T09:00:00+08:00")
+    log.add("money.year", {"cycle": BEFORE, **sums}, f"cycle:{BEFORE}", "2026-12-04T09:00:00+08:00")
     for n in range(1 + twice):
         facts = {
             "carried_from": BEFORE,
             "cycle": AFTER,
             "postings": [post(n + 1, "bring", "brought", "pool", 20_000)],
         }
-        told.add("money.bring", facts, f"cycle:{AFTER}", f"2027-01-0{n + 1}T09:00:00+08:00")
-    return told
+        log.add("money.bring", facts, f"cycle:{AFTER}", f"2027-01-0{n + 1}T09:00:00+08:00")
+    return log
 
 
 def ledger(report: Any, of: str = "findings") -> set[str]:

@@ -28,11 +28,11 @@ class Book:
 
     @property
     def nodes(self) -> dict[tuple[int, int], bytes]:
-        made: dict[tuple[int, int], bytes] = {}
+        hashes: dict[tuple[int, int], bytes] = {}
         for n, entry in enumerate(self.entries):
-            for level, index, node in merkle.appended(n, merkle.leaf_hash(entry), lambda a, b: made[a, b]):
-                made[level, index] = node
-        return made
+            for level, index, node in merkle.appended(n, merkle.leaf_hash(entry), lambda a, b: hashes[a, b]):
+                hashes[level, index] = node
+        return hashes
 
     def head(self, size: int | None = None, origin: str = ORIGIN) -> str:
         size = len(self.entries) if size is None else size

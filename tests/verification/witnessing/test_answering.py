@@ -30,12 +30,12 @@ def test_the_statuses_of_the_specification(memory: Memory, book) -> None:
     first = book.head()
     assert status(memory, body(0, [], first)) == 404  # a log nobody told it of
     memory.begin(book.keys, ORIGIN)
-    said = answer(memory, body(0, [], first), lambda: AT)
-    assert said.status == 200
-    cosignature.verify(said.body, note.split(first)[0], [cosignature.parse_key(memory.line)])
+    accepted = answer(memory, body(0, [], first), lambda: AT)
+    assert accepted.status == 200
+    cosignature.verify(accepted.body, note.split(first)[0], [cosignature.parse_key(memory.line)])
     book.add(6)
-    told = answer(memory, body(3, book.proof(3), book.head()), lambda: AT)
-    assert (told.status, told.media, told.body) == (409, "text/x.tlog.size", "5\n")
+    conflict = answer(memory, body(3, book.proof(3), book.head()), lambda: AT)
+    assert (conflict.status, conflict.media, conflict.body) == (409, "text/x.tlog.size", "5\n")
     assert status(memory, body(99, [], book.head())) == 400
     assert status(memory, body(5, book.proof(5)[:-1], book.head())) == 422
     stranger = type(book)([note.Signer(ORIGIN, bytes(32))], book.entries)

@@ -69,9 +69,9 @@ def stolen(app: Flask, number: int) -> tuple[note.Signer, dict[str, bytes]]:
     """A key that has ended; the newest head signed by it alone, with its own old disclosure for a handover."""
     signer = log_keys.read(app.extensions["settings"].keys, "QH", number)
     assert signer is not None
-    head, one = said(app, HEAD), json.loads(said(app, HANDOVERS))["handovers"][max(number - 2, 0)]
-    proof = json.loads(said(app, f"/log/QH/proof/inclusion?index={one['disclosure']['index']}"))["proof"]
-    back = one | {"checkpoint": head, "keys": said(app, KEY).split(), "proof": proof}
+    head, handover = said(app, HEAD), json.loads(said(app, HANDOVERS))["handovers"][max(number - 2, 0)]
+    proof = json.loads(said(app, f"/log/QH/proof/inclusion?index={handover['disclosure']['index']}"))["proof"]
+    back = handover | {"checkpoint": head, "keys": said(app, KEY).split(), "proof": proof}
     return signer, {
         HEAD: note.sign(note.split(head)[0], [signer]).encode(),
         KEY: signer.line.encode(),
@@ -99,16 +99,16 @@ def test_a_witness_follows_a_new_key_whenever_it_looks(inside: Flask, memory: Me
     disclose(inside)
     first = said(inside, KEY).strip()
     once, twice, late = (Memory(tmp_path / name, name) for name in ("once", "twice", "late"))
-    for one in (memory, once, twice):
-        looked(inside, one)
+    for witness in (memory, once, twice):
+        looked(inside, witness)
     begin_rotation(inside)
     looked(inside, memory)
     finish_rotation(inside)
     assert looked(inside, memory, changes={HANDOVERS: b""}).size == looked(inside, once).size
     for _first_look_and_a_later_one in range(2):
         rotate(inside)
-        with httpx.Client(transport=Line(inside)) as way:
-            assert look(late, BASE, lambda: 1, key=first, client=way).size == queries.signed("QH").size
+        with httpx.Client(transport=Line(inside)) as http:
+            assert look(late, BASE, lambda: 1, key=first, client=http).size == queries.signed("QH").size
     assert looked(inside, twice).size == queries.signed("QH").size
     settings = inside.extensions["settings"]
     log_keys.destroy(settings.keys, "QH", 4)
@@ -123,12 +123,12 @@ def test_a_handover_that_was_changed_teaches_no_key(inside: Flask, memory: Memor
     looked(inside, memory)
     rotate(inside)
     (signer, alone), true = stranger(inside), said(inside, HANDOVERS)
-    (one,) = json.loads(true)["handovers"]
-    own = note.sign(note.split(one["checkpoint"])[0], [signer])
+    (handover,) = json.loads(true)["handovers"]
+    own = note.sign(note.split(handover["checkpoint"])[0], [signer])
     for forged in (true.replace(said(inside, KEY).strip(), signer.line), true, "null", '{"handovers":[1]}'):
         assert alarm(inside, memory, {HEAD: alone.encode(), HANDOVERS: forged.encode()}) == "unsigned"
-    for change in ({"proof": one["proof"][1:]}, {"checkpoint": own, "keys": [signer.line]}):
-        forged = json.dumps({"handovers": [one | change]})
+    for change in ({"proof": handover["proof"][1:]}, {"checkpoint": own, "keys": [signer.line]}):
+        forged = json.dumps({"handovers": [handover | change]})
         assert alarm(inside, memory, {HANDOVERS: forged.encode()}) == "unsigned"
 
 
@@ -137,8 +137,8 @@ def test_a_key_that_ended_signs_nothing_for_a_witness_and_does_not_come_back(
 ) -> None:
     disclose(inside)
     away, late, earlier = (Memory(tmp_path / name, name) for name in ("away", "late", "earlier"))
-    for one in (memory, away, earlier):
-        looked(inside, one)
+    for witness in (memory, away, earlier):
+        looked(inside, witness)
     for _ in range(2):
         rotate(inside)
         looked(inside, memory)
@@ -146,12 +146,12 @@ def test_a_key_that_ended_signs_nothing_for_a_witness_and_does_not_come_back(
     (kept,) = earlier.folder.glob("logs/*/keys")  # as earlier versions left it: every key there ever was
     kept.write_text("".join(f"{stolen(inside, number)[0].line}\n" for number in (1, 2, 3)))
     kept.with_name("since").unlink(missing_ok=True)
-    for one in (memory, away, late, earlier):
-        size = looked(inside, one).size
+    for witness in (memory, away, late, earlier):
+        size = looked(inside, witness).size
         for number in (1, 2):
             changes = stolen(inside, number)[1]
-            assert alarm(inside, one, changes) == "unsigned"
-            assert answer(one, body(size, [], changes[HEAD].decode()), lambda: 1).status == 403
+            assert alarm(inside, witness, changes) == "unsigned"
+            assert answer(witness, body(size, [], changes[HEAD].decode()), lambda: 1).status == 403
 
 
 def test_a_waiting_witness_learns_a_key_by_a_look_and_drops_the_old_one_by_itself(

@@ -79,15 +79,15 @@ def test_what_a_witness_saw_stands_on_the_logs_page(inside: Flask, memory: Memor
     disclose(inside)
     first = looked(inside, memory)
     assert first.trusted
-    with pytest.raises(NotSigned, match="not_taken"), httpx.Client(transport=Line(inside)) as way:
-        leave(first, BASE, way)  # nobody named this witness yet
+    with pytest.raises(NotSigned, match="not_taken"), httpx.Client(transport=Line(inside)) as http:
+        leave(first, BASE, http)  # nobody named this witness yet
     named(memory)
     disclose(inside)
     second = looked(inside, memory, f"{BASE}/log/{first.log}")
     assert second.size > first.size
     assert not second.trusted
-    with httpx.Client(transport=Line(inside)) as way:
-        leave(second, BASE, way)
+    with httpx.Client(transport=Line(inside)) as http:
+        leave(second, BASE, http)
     page = client.get(f"/log/{first.log}").get_data(as_text=True)
     assert "南山区档案馆" in page
     assert second.line in client.get(f"/log/{first.log}/checkpoint").get_data(as_text=True)
@@ -97,8 +97,8 @@ def test_a_house_that_shows_something_else_is_found_out(inside: Flask, memory: M
     disclose(inside)
     seen = looked(inside, memory)
     where = f"/log/{seen.log}"
-    with httpx.Client(transport=Line(inside)) as way:
-        old = way.get(f"{BASE}{where}/checkpoint").content
+    with httpx.Client(transport=Line(inside)) as http:
+        old = http.get(f"{BASE}{where}/checkpoint").content
     disclose(inside)
     looked(inside, memory)
     assert alarm(inside, memory, {f"{where}/checkpoint": old}) == "shrunk"
@@ -121,8 +121,8 @@ def test_the_log_asks_a_witness_that_waits(inside: Flask, memory: Memory) -> Non
         at = int(now.timestamp())
 
     def witness(request: httpx.Request) -> httpx.Response:
-        said = answer(memory, request.read(), lambda: at)
-        return httpx.Response(said.status, content=said.body.encode())
+        response = answer(memory, request.read(), lambda: at)
+        return httpx.Response(response.status, content=response.body.encode())
 
     assert (
         log_asking.ask(code, "http://witness.example", httpx.Client(transport=httpx.MockTransport(witness)))
@@ -137,8 +137,8 @@ def test_the_log_asks_a_witness_that_waits(inside: Flask, memory: Memory) -> Non
 
 def test_a_list_of_logs_that_is_none_does_not_end_the_witness(memory: Memory) -> None:
     nothing = httpx.MockTransport(lambda _request: httpx.Response(200, text="null"))
-    with pytest.raises(NotSigned, match="no_log"), httpx.Client(transport=nothing) as way:
-        look(memory, BASE, lambda: 1, client=way)
+    with pytest.raises(NotSigned, match="no_log"), httpx.Client(transport=nothing) as http:
+        look(memory, BASE, lambda: 1, client=http)
 
 
 def test_a_key_that_never_signed_beside_the_given_one_is_not_trusted(memory: Memory, book) -> None:
@@ -147,13 +147,13 @@ def test_a_key_that_never_signed_beside_the_given_one_is_not_trusted(memory: Mem
         return httpx.Response(200, text=keys if request.url.path.endswith("/key") else book.head())
 
     (old,), other = book.signers, note.Signer(book.signers[0].name, bytes(32))
-    with httpx.Client(transport=httpx.MockTransport(log)) as way:
+    with httpx.Client(transport=httpx.MockTransport(log)) as http:
         for _ in range(2):
             book.signers = [other]
             with pytest.raises(NotSigned, match="unsigned"):
-                look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=way)
+                look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=http)
             book.signers = [old]
-            assert look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=way).size == 5
+            assert look(memory, f"{BASE}/log/QH", lambda: 1, key=old.line, client=http).size == 5
 
 
 def test_a_key_listed_beside_the_one_that_signed_is_not_trusted(inside: Flask, memory: Memory) -> None:

@@ -18,7 +18,7 @@ from micro_projects.voting.counting.words.voice import Voice
 
 PROJECTS = (Project("a", 60), Project("b", 50), Project("c", 50), Project("d", 900, withdrawn=True))
 CHOSEN = ("a", "a", "a", "bc", "bc", "c", "ab", "", "d")
-DATA = RoundData(PROJECTS, distinct(Ballot(tuple(one)) for one in CHOSEN), 100)
+DATA = RoundData(PROJECTS, distinct(Ballot(tuple(choices)) for choices in CHOSEN), 100)
 
 
 def by(name: str, **more: object) -> Outcome:
@@ -28,12 +28,12 @@ def by(name: str, **more: object) -> Outcome:
 
 
 def test_figures_of_one_outcome() -> None:
-    one = by("greedy")
-    assert one.counted.winners == ("a",)
-    assert (one.spent, one.left, one.served) == (60, 40, 4)
+    outcome = by("greedy")
+    assert outcome.counted.winners == ("a",)
+    assert (outcome.spent, outcome.left, outcome.served) == (60, 40, 4)
     # 7 ballots ask for money: three get all of it, one 60 of 110, three nothing
-    assert one.realised == int(10_000 * (3 + Fraction(60, 110)) / 7)
-    assert {part: (found.projects, found.money) for part, found in one.spread.items()} == {
+    assert outcome.realised == int(10_000 * (3 + Fraction(60, 110)) / 7)
+    assert {part: (found.projects, found.money) for part, found in outcome.spread.items()} == {
         "": (0, 0),
         "east": (1, 60),
         "west": (0, 0),
@@ -44,8 +44,8 @@ def test_figures_of_one_outcome() -> None:
 
 def test_points_of_nothing_are_no_wish() -> None:
     data = RoundData(PROJECTS, ((Ballot(("a", "b"), (3, 0)), 1), (Ballot(("b",), (0,)), 1)), 60, "points")
-    one = compare(data, [Rule("greedy")], Ties("cost"))[0]
-    assert (one.served, one.realised) == (1, 10_000)
+    outcome = compare(data, [Rule("greedy")], Ties("cost"))[0]
+    assert (outcome.served, outcome.realised) == (1, 10_000)
 
 
 @settings(max_examples=60, deadline=None)
@@ -54,34 +54,38 @@ def test_measures_equal_plain_loops(draws: st.DataObject) -> None:
     form: Form = draws.draw(st.sampled_from(["approval", "points"]))
     ids = "abcde"
     projects = tuple(
-        Project(one, draws.draw(st.integers(1, 9)), withdrawn=draws.draw(st.integers(0, 9)) == 0)
-        for one in ids
+        Project(project_id, draws.draw(st.integers(1, 9)), withdrawn=draws.draw(st.integers(0, 9)) == 0)
+        for project_id in ids
     )
     picked = draws.draw(st.lists(st.lists(st.sampled_from(ids), unique=True, max_size=4), max_size=9))
     ballots = [
-        Ballot(tuple(one), tuple(draws.draw(st.integers(0, 2)) for _ in one) if form == "points" else ())
-        for one in picked
+        Ballot(
+            tuple(choices), tuple(draws.draw(st.integers(0, 2)) for _ in choices) if form == "points" else ()
+        )
+        for choices in picked
     ]
     data = RoundData(projects, distinct(ballots), draws.draw(st.integers(0, 20)), form)
     costs = {project.id: project.cost for project in projects if not project.withdrawn}
     outcomes = compare(data, variants(Rule("greedy_threshold", 1), [2, 3]), Ties("cost"))
-    for at, one in enumerate(outcomes):
-        assert one.counted.winners == count(data, one.rule, Ties("cost")).winners
+    for at, outcome in enumerate(outcomes):
+        assert outcome.counted.winners == count(data, outcome.rule, Ties("cost")).winners
         shares, served = [], 0
         for ballot in ballots:
             points = ballot.points or (1,) * len(ballot.projects)
             wanted = {p for p, n in zip(ballot.projects, points, strict=True) if n and p in costs}
-            served += bool(wanted & one.winners)
+            served += bool(wanted & outcome.winners)
             if wanted:
-                got = sum(costs[p] for p in wanted & one.winners)
+                got = sum(costs[p] for p in wanted & outcome.winners)
                 shares.append(Fraction(got, sum(costs[p] for p in wanted)))
-        assert one.served == served
-        assert one.realised == (int(10_000 * sum(shares) / len(shares)) if shares else None)
-        assert one.like == next(n for n, other in enumerate(outcomes) if other.winners == one.winners)
-        for project in set(difference(outcomes[0], one).more):
-            assert project in one.winners - outcomes[0].winners
+        assert outcome.served == served
+        assert outcome.realised == (int(10_000 * sum(shares) / len(shares)) if shares else None)
+        assert outcome.like == next(n for n, other in enumerate(outcomes) if other.winners == outcome.winners)
+        for project in set(difference(outcomes[0], outcome).more):
+            assert project in outcome.winners - outcomes[0].winners
         assert at == 0 or beside(outcomes, at, Voice())
-    assert always(outcomes) | set(sometimes(outcomes)) == frozenset.union(*(one.winners for one in outcomes))
+    assert always(outcomes) | set(sometimes(outcomes)) == frozenset.union(
+        *(outcome.winners for outcome in outcomes)
+    )
 
 
 def test_every_rule_once_its_own_first() -> None:
@@ -106,7 +110,7 @@ def test_every_rule_once_its_own_first() -> None:
     ],
 )
 def test_why_in_one_sentence(rule: Rule, said: str) -> None:
-    ballots = distinct(Ballot(tuple(one)) for one in ("c", "c", "c", "ca", "a", "a", "b", "b"))
+    ballots = distinct(Ballot(tuple(choices)) for choices in ("c", "c", "c", "ca", "a", "a", "b", "b"))
     data = RoundData((Project("a", 60), Project("b", 50), Project("c", 50)), ballots, 100)
     outcomes = compare(data, [Rule("greedy"), rule], Ties("cost"))
     assert set(outcomes[0].counted.winners) == {"b", "c"}

@@ -24,9 +24,9 @@ def test_both_figures_are_those_of_pabumeasures(rule: str) -> None:
         theirs = known["rules"][rule]
         assert set(counted.winners) == set(theirs["winners"])
         why = explain(counted)
-        for project, (cost, published, mended) in theirs["unfunded"].items():
+        for project, (cost, published, corrected) in theirs["unfunded"].items():
             assert (why[project].highest_cost or 0) == cost
-            assert why[project].more_votes == mended
-            assert published is None or mended <= published
+            assert why[project].more_votes == corrected
+            assert published is None or corrected <= published
             asked += 1
     assert asked > 100

@@ -82,10 +82,10 @@ def test_by_hand_the_poor_pay_all_they_have() -> None:
     trace = counted.allocation.trace
     assert trace is not None
     assert trace.start == 3
-    told = [(p.project, p.rho, p.price, p.full, p.part) for p in trace.purchases]
+    purchases = [(p.project, p.rho, p.price, p.full, p.part) for p in trace.purchases]
     # b and a have three votes each, the cheaper first; then the two who paid for b have 5/3 left, the third pays 8/3
     third = Fraction(1, 3)
-    assert told == [("b", third, 4 * third, 3, 0), ("a", Fraction(4, 9), 8 * third, 1, 2)]
+    assert purchases == [("b", third, 4 * third, 3, 0), ("a", Fraction(4, 9), 8 * third, 1, 2)]
     assert outcomes(data, Rule("mes")) == {"b": "bought", "a": "bought", "c": "unaffordable"}
     assert outcomes(data, Rule("mes+greedy")) == {"b": "bought", "a": "bought", "c": "too_dear"}
 
@@ -129,8 +129,8 @@ def test_steps_are_passed_over_only_where_nothing_changes() -> None:
 def test_the_start_of_add1_is_whole_of_what_the_rule_says() -> None:
     data = approval(1050, {"a": 500, "b": 600}, "a", "ab")
     starts = []
-    for whole in (1, 100):
-        trace = count(data, Rule("mes_add1", step=100, whole=whole), Ties("cost")).allocation.trace
+    for unit in (1, 100):
+        trace = count(data, Rule("mes_add1", step=100, whole=unit), Ties("cost")).allocation.trace
         assert trace is not None
         starts.append(trace.start - 100 * trace.raises)
     assert starts == [525, 500]
@@ -191,7 +191,7 @@ def test_the_same_without_numpy() -> None:
         "    found.append(repr((counted.allocation, flows(counted))))\n"
         "print(json.dumps([found, 'numpy.linalg' in sys.modules]))\n"
     )
-    told = [
+    results = [
         json.loads(
             subprocess.run(
                 [sys.executable, "-c", script, how],
@@ -204,5 +204,5 @@ def test_the_same_without_numpy() -> None:
         )
         for how in ("with", "without")
     ]
-    assert [loaded for _, loaded in told] == [True, False]
-    assert told[0][0] == told[1][0]
+    assert [loaded for _, loaded in results] == [True, False]
+    assert results[0][0] == results[1][0]

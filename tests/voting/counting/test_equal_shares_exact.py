@@ -33,8 +33,8 @@ def test_without_a_margin_floats_would_decide_and_be_wrong(monkeypatch: pytest.M
     """The rounds above are hard enough: with no room for error some of them come out otherwise."""
     monkeypatch.setattr(floats, "ULP", 0.0)
     monkeypatch.setattr(floats, "NEAR", 1.0)
-    told = [list(count(close_round(seed), Rule("mes"), BY_ID).winners) for seed in CLOSE]
-    assert told != [plainly(close_round(seed), Rule("mes"), BY_ID) for seed in CLOSE]
+    winners = [list(count(close_round(seed), Rule("mes"), BY_ID).winners) for seed in CLOSE]
+    assert winners != [plainly(close_round(seed), Rule("mes"), BY_ID) for seed in CLOSE]
 
 
 def test_a_margin_that_always_asks_integers_gives_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -79,8 +79,8 @@ def test_the_order_of_projects_matters_only_where_the_tie_rule_says_so(case: Cas
     projects = list(data.projects)
     chance.shuffle(projects)  # type: ignore[attr-defined]
     other = count(replace(data, projects=tuple(projects)), rule, ties)
-    one = count(data, rule, ties)
-    assert (other.winners, set(other.ties)) == (one.winners, set(one.ties))
+    original = count(data, rule, ties)
+    assert (other.winners, set(other.ties)) == (original.winners, set(original.ties))
 
 
 @MANY
@@ -145,7 +145,7 @@ def test_what_supporters_had_is_what_they_paid_and_have(case: Case) -> None:
     counted = count(data, rule, ties)
     trace = counted.allocation.trace
     assert trace is not None
-    told = flows(counted)
+    project_flows = flows(counted)
     voters = [set(supported(data, ballot)) for ballot in one_by_one(data)]
     left = [trace.start] * len(voters)
     payments = []
@@ -163,7 +163,7 @@ def test_what_supporters_had_is_what_they_paid_and_have(case: Case) -> None:
         payments.append(paid)
     for project in data.projects:
         mine = [n for n, names in enumerate(voters) if project.id in names]
-        flow = told[project.id]
+        flow = project_flows[project.id]
         assert flow.votes == len(mine)
         assert flow.paid == tuple(sum((paid[n] for n in mine), Fraction(0)) for paid in payments)
         assert flow.left == sum((left[n] for n in mine), Fraction(0))
@@ -176,13 +176,13 @@ def check_stands(counted: Count, project: Project, start: Fraction, paid: tuple[
     trace = counted.allocation.trace
     assert trace is not None
     bought = {p.project: p for p in trace.purchases}
-    told = stands(counted, project.id)
-    assert [stand.round for stand in told] == list(range(len(told)))
-    for stand in told:
+    balances = stands(counted, project.id)
+    assert [stand.round for stand in balances] == list(range(len(balances)))
+    for stand in balances:
         assert stand.money == start - sum(paid[: stand.round])
         assert (stand.rho is None) == (stand.money < project.cost)
     if project.id in bought:
-        assert told[-1].rho == bought[project.id].rho
+        assert balances[-1].rho == bought[project.id].rho
 
 
 # Ties
@@ -231,6 +231,6 @@ def test_a_report_tells_the_truth_about_both_orders(case: Case) -> None:
             moved = iter(tie.other_order)
             order = [next(moved) if name in tie.order else name for name in names]
             other = count(data, rule, Ties("lot", {name: rank for rank, name in enumerate(order)}))
-            told = set(tie.funded) | set(tie.other_funded)
-            assert set(counted.winners) & told == set(tie.funded)
-            assert set(other.winners) & told == set(tie.other_funded)
+            reported = set(tie.funded) | set(tie.other_funded)
+            assert set(counted.winners) & reported == set(tie.funded)
+            assert set(other.winners) & reported == set(tie.other_funded)

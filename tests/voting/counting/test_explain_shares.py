@@ -109,7 +109,7 @@ def test_a_sum_that_does_not_add_up_is_not_published(rule: str) -> None:
         return
     trace = counted.allocation.trace
     assert trace is not None
-    halved = tuple(replace(one, price=one.price / 2) for one in trace.purchases)
+    halved = tuple(replace(purchase, price=purchase.price / 2) for purchase in trace.purchases)
     wrong = replace(counted.allocation, trace=replace(trace, purchases=halved))
     with pytest.raises(RuntimeError, match="does not add up"):
         explain(replace(counted, allocation=wrong))

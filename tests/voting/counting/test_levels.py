@@ -44,8 +44,8 @@ def check(case: Case, costs: int, voters: int) -> None:
     """Every project at other costs, and with more supporters."""
     counted = count(*case)
     standing = counted.standing
-    who = Supporters(case[0])
-    levels = Levels(Backing(standing, who), who, counted.winners)
+    supporters = Supporters(case[0])
+    levels = Levels(Backing(standing, supporters), supporters, counted.winners)
     for project in standing.data.projects:
         if project.withdrawn:
             continue
@@ -120,7 +120,7 @@ def test_many_starts_at_once_buy_what_each_buys_alone(seed: int) -> None:
     assert isinstance(shares, Shares)
     starts = [Fraction(n) for n in range(60, 260, 5)]
     found = Lanes(shares, method.ranks()).bought(starts)
-    assert sum(one is None for one in found) < len(starts) // 4
+    assert sum(result is None for result in found) < len(starts) // 4
     for start, buys in zip(starts, found, strict=True):
         course = shares.run(start, method.ranks())
         assert course is not None
@@ -136,7 +136,7 @@ def test_starts_that_go_on_from_known_purchases_buy_the_same_within_their_errors
     lanes, starts = Lanes(shares, rank), [Fraction(n) for n in range(60, 260, 5)]
     begun = [buys.first(n % 6) if buys else Buys() for n, buys in enumerate(lanes.bought(starts))]
     found = lanes.bought(starts, begun)
-    assert sum(one is None for one in found) < len(starts) // 4
+    assert sum(result is None for result in found) < len(starts) // 4
     for start, buys in zip(starts, found, strict=True):
         course = shares.run(start, rank)
         assert course is not None
@@ -157,10 +157,10 @@ def test_starts_are_counted_only_as_far_as_to_see_where_the_count_ends(seed: int
     spent = [sum(data.projects[place].cost for place in buys.projects) for buys in every if buys]
     over = next(n for n, amount in enumerate(spent) if amount > budget)
     assert found[over - 1 : over + 1] == every[over - 1 : over + 1]
-    for some, whole in zip(found[:over], every, strict=False):
-        assert some is not None
-        assert whole is not None
-        assert some.projects == whole.projects[: len(some.projects)]
+    for truncated, full in zip(found[:over], every, strict=False):
+        assert truncated is not None
+        assert full is not None
+        assert truncated.projects == full.projects[: len(truncated.projects)]
     assert sum(len(buys.projects) for buys in found[:over] if buys) < sum(
         len(b.projects) for b in every[:over] if b
     )
@@ -183,8 +183,8 @@ def test_one_step_dearer_it_may_come_behind_its_equal(cost: int) -> None:
     lines = Project("a", 20), Project("b", 30), Project("c", 30), Project("d", 90)
     data = RoundData(lines, ((Ballot(("a", "b", "c")), 3), (Ballot(("d",)), 2)), 100)
     counted = count(data, Rule("mes_add1", exclusive={"g": frozenset("bc")}), Ties("cost"))
-    who = Supporters(data)
-    levels = Levels(Backing(counted.standing, who), who, counted.winners)
+    supporters = Supporters(data)
+    levels = Levels(Backing(counted.standing, supporters), supporters, counted.winners)
     for project in lines[1:3]:
         for instead in (replace(project, cost=cost), replace(project, cost=cost + 1)):
             same(levels, changed(counted.standing, project, instead), instead, 0)
@@ -200,8 +200,8 @@ def test_starts_that_only_wait_for_a_lone_supporter_are_not_looked_at(cost: int,
     counted = count(
         data, Rule("mes_add1+greedy", exclusive={"g": frozenset(group)} if group else {}), Ties("cost")
     )
-    who, instead = Supporters(data), replace(lines[0], cost=cost)
-    levels = Levels(Backing(counted.standing, who), who, counted.winners)
+    supporters, instead = Supporters(data), replace(lines[0], cost=cost)
+    levels = Levels(Backing(counted.standing, supporters), supporters, counted.winners)
     with called() as calls:
         same(levels, changed(counted.standing, lines[0], instead), instead, 0)
     assert calls[Lanes.bought.__code__] + calls[Shares.run.__code__] < 150
@@ -236,7 +236,7 @@ def test_further_supporters_buy_what_the_changed_ballots_buy(times: int) -> None
     read = shares_of(a_round_of(abc=3, ba=2, ac=1, b=3, bc=1, c=2), rule)
     assert [quick.votes(place) for place in range(3)] == [6 * times, 9 * times, 7 * times]
     for start in map(Fraction, range(1, 7)):
-        one, other = quick.run(start, range(3)), read.run(start, range(3))
-        assert one is not None
+        result, other = quick.run(start, range(3)), read.run(start, range(3))
+        assert result is not None
         assert other is not None
-        assert [(b.project, b.price) for b in one.bought] == [(b.project, b.price) for b in other.bought]
+        assert [(b.project, b.price) for b in result.bought] == [(b.project, b.price) for b in other.bought]

@@ -58,21 +58,21 @@ def test_at_once_is_row_by_row(kind: str) -> None:
             assert no == refusal(quoted)
             refused += 1
             continue
-        one = tables(text)["VOTES"]
-        two = tables(quoted)["VOTES"]
-        assert isinstance(one.rows, PlainRows)
-        assert not isinstance(two.rows, PlainRows)
-        assert (one.name, one.line, one.columns, list(one.rows)) == (
-            two.name,
-            two.line,
-            two.columns,
-            list(two.rows),
+        plain_table = tables(text)["VOTES"]
+        quoted_table = tables(quoted)["VOTES"]
+        assert isinstance(plain_table.rows, PlainRows)
+        assert not isinstance(quoted_table.rows, PlainRows)
+        assert (plain_table.name, plain_table.line, plain_table.columns, list(plain_table.rows)) == (
+            quoted_table.name,
+            quoted_table.line,
+            quoted_table.columns,
+            list(quoted_table.rows),
         )
         form = VOTE_TYPES[kind]
-        quick = distinct_ballots(one, kind, form, frozenset(["a", "ab", "b", "c"]))
+        quick = distinct_ballots(plain_table, kind, form, frozenset(["a", "ab", "b", "c"]))
         odd = _Oddities()
         try:
-            slow = in_order(Counter(_ballots(one, kind, form, frozenset(["a", "ab", "b", "c"]), odd)))
+            slow = in_order(Counter(_ballots(plain_table, kind, form, frozenset(["a", "ab", "b", "c"]), odd)))
         except Refused:
             refused += 1
             assert quick is None

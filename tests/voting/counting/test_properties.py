@@ -26,8 +26,8 @@ def test_the_order_of_ballots_does_not_matter(case: tuple[RoundData, Rule, Ties]
     ballots = one_by_one(data)
     chance.shuffle(ballots)  # type: ignore[attr-defined]
     apart = replace(data, ballots=tuple((ballot, 1) for ballot in ballots))
-    one, other = count(data, rule, ties), count(apart, rule, ties)
-    assert (one.allocation, explain(one)) == (other.allocation, explain(other))
+    original, other = count(data, rule, ties), count(apart, rule, ties)
+    assert (original.allocation, explain(original)) == (other.allocation, explain(other))
 
 
 @MANY
@@ -36,9 +36,9 @@ def test_twice_the_voters_twice_the_scores_same_winners(case: tuple[RoundData, R
     data, rule, ties = case
     rule = replace(rule, min_score=0)
     double = replace(data, ballots=tuple((ballot, 2 * times) for ballot, times in data.ballots))
-    one, other = count(data, rule, ties), count(double, rule, ties)
-    assert one.winners == other.winners
-    assert {p: 2 * n for p, n in one.scores.items()} == other.scores
+    original, other = count(data, rule, ties), count(double, rule, ties)
+    assert original.winners == other.winners
+    assert {p: 2 * n for p, n in original.scores.items()} == other.scores
 
 
 @MANY
@@ -99,8 +99,8 @@ def test_a_report_tells_the_truth_about_both_orders(case: tuple[RoundData, Rule,
     assert terms is not None
     for tie in counted.ties:
         purse = counted.allocation.purses[counted.order.index(tie.order[0])]
-        for order, said in ((tie.order, tie.funded), (tie.other_order, tie.other_funded)):
-            assert funded(purse, terms, [by_id[p] for p in order]) == frozenset(said)
+        for order, reported in ((tie.order, tie.funded), (tie.other_order, tie.other_funded)):
+            assert funded(purse, terms, [by_id[p] for p in order]) == frozenset(reported)
         assert sorted(tie.order) == sorted(tie.other_order)
         assert set(tie.funded) != set(tie.other_funded)
 

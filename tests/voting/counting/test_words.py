@@ -87,21 +87,21 @@ def test_every_sentence_is_complete_in_both_languages(translate: Callable[[str],
     voice = Voice(translate)
     seen = set()
     for counted in EVERY:
-        said = [how(counted, voice, "ab12"), *(tie_sentence(tie, "approval", voice) for tie in counted.ties)]
+        texts = [how(counted, voice, "ab12"), *(tie_sentence(tie, "approval", voice) for tie in counted.ties)]
         explanations = explain(counted)
         for lines in told(explanations.values(), voice).values():
-            said += lines
+            texts += lines
         for why in explanations.values():
             seen |= {why.outcome} | ({why.shares.course} if why.shares else set())
-        assert all("%(" not in text and "None" not in text for text in said)
-        assert translate is str or not any(CHINESE.search(text) for text in said)
+        assert all("%(" not in text and "None" not in text for text in texts)
+        assert translate is str or not any(CHINESE.search(text) for text in texts)
     assert seen == {*get_args(Outcome), *get_args(Course)}
 
 
 def test_a_sentence_says_who_what_and_how_much_first() -> None:
     why = explain(a_round(Rule("greedy")))
-    said = sentences(why["Hall"], Voice(money=lambda n: f"¥{n}"))
-    assert said == [
+    texts = sentences(why["Hall"], Voice(money=lambda n: f"¥{n}"))
+    assert texts == [
         "“Hall”没有入选：得 8 票，排第 2 位；需要 ¥5，轮到它时只剩 ¥4，差 ¥1。",
         "排在它前面入选的有：“Well”。",
         "其他都不变，投过票的人里再有 2 人也选它，它就会入选；费用不高于 ¥4，它也会入选。",
@@ -117,10 +117,10 @@ def test_points_are_called_points_and_projects_by_their_names() -> None:
         (Project("a", 5, "井"), Project("b", 5, "路")), ((Ballot(("a",), (3,)), 1),), 5, "points"
     )
     counted = count(points, Rule("greedy"), Ties())
-    said = sentences(explain(counted)["b"], Voice(names={"a": "井", "b": "路"}))
-    assert said[0].startswith("“路”没有入选：得 0 分")
-    assert said[1] == "排在它前面入选的有：“井”。"
-    assert "它再多 4 分" in said[2]
+    texts = sentences(explain(counted)["b"], Voice(names={"a": "井", "b": "路"}))
+    assert texts[0].startswith("“路”没有入选：得 0 分")
+    assert texts[1] == "排在它前面入选的有：“井”。"
+    assert "它再多 4 分" in texts[2]
 
 
 def test_the_rule_the_ties_and_the_fingerprint_are_named() -> None:
@@ -156,46 +156,46 @@ def test_every_message_has_its_english_with_the_same_places_and_the_catalogue_ho
 def said_of(costs: dict[str, int], votes: str, budget: int, rule: Rule, gone: str = "") -> dict[str, str]:
     """Each project's sentences; `votes` has a word for each ballot, a letter for each choice."""
     projects = tuple(Project(name, cost, withdrawn=name in gone) for name, cost in costs.items())
-    data = RoundData(projects, distinct(Ballot(tuple(one)) for one in votes.split()), budget)
+    data = RoundData(projects, distinct(Ballot(tuple(choices)) for choices in votes.split()), budget)
     counted = count(data, rule, Ties("lot", {name: rank for rank, name in enumerate(costs)}))
-    return {name: "".join(said) for name, said in told(explain(counted).values(), Voice()).items()}
+    return {name: "".join(texts) for name, texts in told(explain(counted).values(), Voice()).items()}
 
 
 @pytest.mark.parametrize("rule", ["greedy", "mes", "mes_add1+greedy"])
 def test_a_withdrawn_project_is_told_that_and_nothing_about_money(rule: str) -> None:
-    said = said_of({"a": 10, "b": 10}, "ab a", 60, Rule(rule), gone="a")
-    assert said["a"] == "“a”没有入选：投票后已经撤回，不参加资金分配；得 2 票。"
+    texts = said_of({"a": 10, "b": 10}, "ab a", 60, Rule(rule), gone="a")
+    assert texts["a"] == "“a”没有入选：投票后已经撤回，不参加资金分配；得 2 票。"
 
 
 def test_no_equal_is_told_that_the_order_changes_nothing_where_a_lot_decided() -> None:
-    said = said_of({"a": 10, "b": 10, "c": 30}, "abc", 15, Rule("greedy"))
-    assert all("入选的项目会不同" in one for one in said.values())
+    texts = said_of({"a": 10, "b": 10, "c": 30}, "abc", 15, Rule("greedy"))
+    assert all("入选的项目会不同" in text for text in texts.values())
 
 
 def test_what_was_too_little_is_not_rounded_up_to_the_cost() -> None:
-    said = said_of({"a": 30, "b": 5, "c": 5, "d": 5}, "a abc ac c d", 55, Rule("mes"))
-    assert "一开始共有 33" in said["a"]
-    assert "只剩 29，不够了。" in said["a"]
-    assert "他们的钱花在了：“c” 4。" in said["a"]
+    texts = said_of({"a": 30, "b": 5, "c": 5, "d": 5}, "a abc ac c d", 55, Rule("mes"))
+    assert "一开始共有 33" in texts["a"]
+    assert "只剩 29，不够了。" in texts["a"]
+    assert "他们的钱花在了：“c” 4。" in texts["a"]
 
 
 @pytest.mark.parametrize("rule", ["greedy", "mes", "mes_add1"])
 def test_what_is_funded_only_because_it_costs_nothing_is_explained(rule: str) -> None:
-    said = said_of({"a": 20, "b": 0}, "ab ab a", 20, Rule(rule))
-    assert said["b"].startswith("“b”入选")
-    assert "最高到  " not in said["b"]
+    texts = said_of({"a": 20, "b": 0}, "ab ab a", 20, Rule(rule))
+    assert texts["b"].startswith("“b”入选")
+    assert "最高到  " not in texts["b"]
 
 
 def test_what_costs_nothing_and_nobody_chose_lacked_a_voter() -> None:
-    said = said_of({"a": 20, "b": 0}, "a", 20, Rule("mes"))
-    assert said["b"].startswith("“b”没有入选：没有人选它；它需要 0，至少要有 1 人选它才够。")
+    texts = said_of({"a": 20, "b": 0}, "a", 20, Rule("mes"))
+    assert texts["b"].startswith("“b”没有入选：没有人选它；它需要 0，至少要有 1 人选它才够。")
 
 
 def test_with_raised_starts_a_cost_is_told_as_found_and_nothing_of_those_below_it() -> None:
     """More money may buy less: funded at 11, it is not at every cost up to that."""
     votes, rule = "acde abd bd ade abde cde", Rule("mes_add1+greedy", overshoot=Fraction(1, 5))
     at = {n: said_of(dict.fromkeys("abcde", 3) | {"a": n}, votes, 17, rule)["a"] for n in range(3, 13)}
-    funded = [cost for cost, said in at.items() if said.startswith("“a”入选")]
+    funded = [cost for cost, text in at.items() if text.startswith("“a”入选")]
     assert (funded[0], funded[-1]) == (3, 11)
     assert len(funded) < 9
     assert "它的费用是 11 时会入选" in at[3]
@@ -203,17 +203,19 @@ def test_with_raised_starts_a_cost_is_told_as_found_and_nothing_of_those_below_i
 
 
 def test_with_raised_starts_a_cost_that_was_not_found_is_not_said_to_be_none() -> None:
-    said = said_of({"a": 20, "b": 5}, "a", 20, Rule("mes_add1"))["b"]
-    assert ("没有找到能让它入选的更低费用" in said, "降到多少都" in said) == (True, False)
+    text = said_of({"a": 20, "b": 5}, "a", 20, Rule("mes_add1"))["b"]
+    assert ("没有找到能让它入选的更低费用" in text, "降到多少都" in text) == (True, False)
 
 
 def test_two_ties_in_one_report_do_not_make_all_their_projects_equal() -> None:
     """Here a and e are in one report, and never equal."""
     costs, votes = {"a": 8, "e": 4, "d": 4, "c": 12, "b": 7}, "bda a ea ceb cb"
-    said = said_of(costs, votes, 23, Rule("mes_add1"))
-    assert "它和“e”、“b”、“c”中的一个或几个并列" in said["a"]
-    projects = tuple(Project(*one) for one in costs.items())
-    data = RoundData(projects, distinct(Ballot(tuple(one)) for one in votes.split()), 23)
-    both, one = (tie_sentence(tie, None, Voice()) for tie in count(data, Rule("mes_add1"), Ties("lot")).ties)
+    texts = said_of(costs, votes, 23, Rule("mes_add1"))
+    assert "它和“e”、“b”、“c”中的一个或几个并列" in texts["a"]
+    projects = tuple(Project(*item) for item in costs.items())
+    data = RoundData(projects, distinct(Ballot(tuple(choices)) for choices in votes.split()), 23)
+    both, single = (
+        tie_sentence(tie, None, Voice()) for tie in count(data, Rule("mes_add1"), Ties("lot")).ties
+    )
     assert both.startswith("“e”、“b”、“a”、“c” 之间有一处或几处并列")
-    assert one.startswith("“e”、“c” 并列")
+    assert single.startswith("“e”、“c” 并列")

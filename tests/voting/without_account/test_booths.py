@@ -109,8 +109,8 @@ def test_a_worker_announces_a_booth_and_everybody_sees_it(
     assert "尚未开放" in public
     shift = db.session.scalars(select(BoothShift)).one()
     assert shift.token not in public
-    said = db.session.execute(text('SELECT kind FROM log_entry ORDER BY "index" DESC LIMIT 1')).scalar()
-    assert said == "round.booth_opened"
+    kind = db.session.execute(text('SELECT kind FROM log_entry ORDER BY "index" DESC LIMIT 1')).scalar()
+    assert kind == "round.booth_opened"
     assert not _disclosed("token", shift.token)
 
 
@@ -136,7 +136,9 @@ def test_a_worker_checks_in_and_the_code_is_shown_once(
     assert client.post(f"{here}/check-in", data={"entry": row.code}).status_code == 303
     shown = [client.get(f"{here}/check-in") for _ in range(2)]
     assert shown[0].headers["Cache-Control"] == "no-store"
-    code, again = (re.search(r"big-code[^>]*>([0-9A-Z-]+)<", one.get_data(as_text=True)) for one in shown)
+    code, again = (
+        re.search(r"big-code[^>]*>([0-9A-Z-]+)<", response.get_data(as_text=True)) for response in shown
+    )
     assert code
     assert again
     assert again[1] == code[1]  # loading the page again ends no code that is on its way to the tablet
@@ -145,8 +147,8 @@ def test_a_worker_checks_in_and_the_code_is_shown_once(
     assert typed(client, shift, code[1])[0] == 303
     (line,) = db.session.scalars(select(JournalEntry).where(JournalEntry.act == "booth.check_in"))
     assert code[1].replace("-", "") not in line.facts
-    told = db.session.scalars(select(Letter.msgid).where(Letter.person_id == row.person_id)).all()
-    assert code_letters.CHECKED_IN in told
+    sent = db.session.scalars(select(Letter.msgid).where(Letter.person_id == row.person_id)).all()
+    assert code_letters.CHECKED_IN in sent
     with begin_write() as now:
         casting.hand_in(voting.round, row.id, now)
     with pytest.raises(Refused) as caught:

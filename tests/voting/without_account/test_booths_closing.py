@@ -42,8 +42,8 @@ def test_a_booth_taken_back_is_said_never_to_open_and_another_is_asked_for(
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
     assert week.ANNOUNCE not in [item.what for item in week.desk(worker, now)]
     close(voting, shift)
-    said = client.get("/log/QH/entries").text
-    assert ("取消，不再开放" in said, "提前关闭，开到" in said) == (True, False)
+    page = client.get("/log/QH/entries").text
+    assert ("取消，不再开放" in page, "提前关闭，开到" in page) == (True, False)
     assert week.ANNOUNCE in [item.what for item in week.desk(worker, now)]
 
 
@@ -52,7 +52,9 @@ def test_the_log_says_of_a_booth_taken_back_that_it_was_open_for_no_time(voting:
     with begin_write() as now:
         shift = booth_actions.open_shift(worker, voting.round, "北门", starts, starts + HOURS, now)
     close(voting, shift)
-    (entry,) = (one for one in log.entries_of(voting.round.ref) if one.kind == "round.booth_closed")
+    (entry,) = (
+        log_entry for log_entry in log.entries_of(voting.round.ref) if log_entry.kind == "round.booth_closed"
+    )
     (facts,) = (json.loads(part.body or b"") for part in log.parts(entry) if part.name == "facts")
     assert facts["starts"] == facts["ends"] == shift.starts_at.isoformat()
 

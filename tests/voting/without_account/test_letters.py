@@ -117,7 +117,7 @@ def test_a_letter_to_the_longest_door_is_one_page(inside: Flask, voting: Story, 
     to = code_queries.to_print(voting.round.id, code_queries.areas(voting.round.id)[0].grid_id, 2)
     to[1] = to[1]._replace(grid=grid, household="莲花北村二期三栋二单" * 3)
     with begin_write() as now, inside.test_request_context():
-        pdf = code_printing.letters(voting.round, to, {one.entry_id: "W" * 18 for one in to}, now)
+        pdf = code_printing.letters(voting.round, to, {recipient.entry_id: "W" * 18 for recipient in to}, now)
     assert len(pages_of(pdf)) == 2
     for page in pypdfium2.PdfDocument(pdf):
         assert "要这个码" in "".join(page.get_textpage().get_text_bounded(bottom=40).split())
@@ -134,16 +134,16 @@ def test_a_grids_letters_one_page_each_and_kept_nowhere(
     area = code_queries.areas(voting.round.id)[0]
     assert f"印 {area.waiting} 封" in page
     to = code_queries.to_print(voting.round.id, area.grid_id, 200)
-    names = people.secrets([one.person_id for one in to], "name")
+    names = people.secrets([recipient.person_id for recipient in to], "name")
     answer = client.post(f"/rounds/{code}/letters", data={"grid": str(area.grid_id), "seen": "0"})
     assert answer.mimetype == "application/pdf"
     assert answer.headers["Cache-Control"] == "no-store"
     pages = pages_of(answer.data)
-    codes = [code_on(one) for one in pages]
+    codes = [code_on(page_text) for page_text in pages]
     assert len(pages) == len(set(codes)) == area.waiting == area.voters - area.accounts
-    for one, sheet in zip(to, pages, strict=True):
-        assert names[one.person_id] in sheet
-        assert one.household in sheet
+    for recipient, sheet in zip(to, pages, strict=True):
+        assert names[recipient.person_id] in sheet
+        assert recipient.household in sheet
     picture = pypdfium2.PdfDocument(BytesIO(answer.data))[3].render(scale=3).to_pil()
     (square,) = zxingcpp.read_barcodes(picture)
     assert square.text == f"http://127.0.0.1/vote#{codes[3]}"
@@ -185,10 +185,10 @@ def test_what_was_not_received_is_printed_again_and_its_codes_end(
     body = (
         'SELECT p.body FROM content_part p JOIN log_entry e ON e.log_id = p.log_id AND e."index" = p."index" '
     )
-    said = db.session.execute(
+    bodies = db.session.execute(
         text(body + "WHERE e.kind = 'round.codes_issued' AND p.name = 'facts' ORDER BY e.\"index\"")
     ).scalars()
-    facts = [json.loads(one) for one in said]
+    facts = [json.loads(raw) for raw in bodies]
     assert [(f["run"], f["letters"], f["cancelled"]) for f in facts] == [
         (1, len(old), 0),
         (2, len(old), len(old)),
@@ -437,26 +437,26 @@ def test_a_code_serves_its_own_round_only(voting: Story, letter: str) -> None:
 @pytest.mark.each_database
 @pytest.mark.database_specific
 def test_the_database_itself_refuses(voting: Story) -> None:
-    one, two = entry_of(voting, "resident01"), entry_of(voting, "resident02")
+    first, second = entry_of(voting, "resident01"), entry_of(voting, "resident02")
     worker = voting.actor("worker1")
     with begin_write() as now:
-        code_actions.issue(worker, voting.round, {one: base32.generate_code(18)}, now)
+        code_actions.issue(worker, voting.round, {first: base32.generate_code(18)}, now)
     with begin_write() as now:
-        code_actions.issue(worker, voting.round, {one: base32.generate_code(18)}, now, again=True)
+        code_actions.issue(worker, voting.round, {first: base32.generate_code(18)}, now, again=True)
     round_id = voting.round.id
     for name, statement in {
         "uq_voting_code_in_force|voting_code.round_id": "INSERT INTO voting_code (round_id, entry_id, run_id, mac, used) "
         f"SELECT round_id, entry_id, run_id, (SELECT frozen_hash FROM round WHERE id = {round_id}), used "
         "FROM voting_code WHERE cancelled_at IS NULL",
-        "voting_code_fixed": f"UPDATE voting_code SET entry_id = {two}",
+        "voting_code_fixed": f"UPDATE voting_code SET entry_id = {second}",
         "voting_code_fixed ": "UPDATE voting_code SET cancelled_at = NULL",
         "voting_code_fixed  ": "UPDATE voting_code SET used = (1 = 1) WHERE cancelled_at IS NOT NULL",
         "voting_code_no_delete": "DELETE FROM voting_code",
         "code_run_no_update": "UPDATE code_run SET letters = 9",
         "roll_mark_by_code_insert": "INSERT INTO roll_mark (round_id, entry_id, channel, salt) "
-        f"SELECT {round_id}, {two}, 'letter_code', frozen_hash FROM round WHERE id = {round_id}",
+        f"SELECT {round_id}, {second}, 'letter_code', frozen_hash FROM round WHERE id = {round_id}",
         "roll_mark_by_code_insert ": "INSERT INTO roll_mark (round_id, entry_id, channel, salt) "
-        f"SELECT {round_id}, {one}, 'booth', frozen_hash FROM round WHERE id = {round_id}",
+        f"SELECT {round_id}, {first}, 'booth', frozen_hash FROM round WHERE id = {round_id}",
     }.items():
         with pytest.raises(DatabaseError, match=name.strip()) as caught, begin_write():
             db.session.execute(text(statement))

@@ -34,20 +34,21 @@ def test_few_questions_for_each_page(client: Client, voting: Story, sign_in: Cal
         given = booth_actions.check_in(worker, round_, shift, entry, now)
     tablet, address = f"/booth/{shift.token}", f"/rounds/{round_.code}"
 
-    def asked(path: str) -> int:
+    def count_queries(path: str) -> int:
         assert client.get(path).status_code == 200, path
-        with counted() as questions:
+        with counted() as statements:
             client.get(path)
-        return len(questions)
+        return len(statements)
 
     client.post("/vote", data={"code": code})
-    visitor = {path: asked(path) for path in ("/vote/ballot", "/vote", address, tablet)}
+    visitor = {path: count_queries(path) for path in ("/vote/ballot", "/vote", address, tablet)}
     client.post(tablet, data={"code": given.code})
-    visitor[f"{tablet}/ballot"] = asked(f"{tablet}/ballot")
+    visitor[f"{tablet}/ballot"] = count_queries(f"{tablet}/ballot")
     assert max(visitor.values()) <= VISITOR, visitor
     sign_in("worker1")
     signed_in = {
-        p: asked(p) for p in (f"{address}/letters", f"{address}/booths", f"{address}/booths/1", address)
+        p: count_queries(p)
+        for p in (f"{address}/letters", f"{address}/booths", f"{address}/booths/1", address)
     }
     assert max(signed_in.values()) <= SIGNED_IN, signed_in
     client.post("/preferences", data={"lang": "en", "next": "/"})
@@ -73,8 +74,8 @@ def test_what_one_voter_chose_is_not_cast_with_the_code_typed_since(voting: Stor
         return visits.presses("", f"{start}/ballot", "/ballot", choices=voting.codes[0])
 
     first, _second = reviewed(codes[0]), reviewed(codes[1])
-    told = visits.presses("", first, "/cast", 200 if at_booth else 409)
-    assert "请重新输入" in told.text
+    page = visits.presses("", first, "/cast", 200 if at_booth else 409)
+    assert "请重新输入" in page.text
     assert not [entry for entry in entries if queries.mine(round_.id, entry).channel]
     visits.presses("", reviewed(codes[0]), "/cast")
     assert [bool(queries.mine(round_.id, entry).channel) for entry in entries] == [True, False]

@@ -68,7 +68,7 @@ def let_serve(
     `channels` gives the delivery channel of those not printed.
     """
     ending.end_codes(list(macs), now)
-    made = [
+    activations = [
         Activation(
             person_id=person_id,
             place_id=place_id,
@@ -80,12 +80,14 @@ def let_serve(
         )
         for person_id, mac in macs.items()
     ]
-    db.session.add_all(made)
+    db.session.add_all(activations)
     for act, sent in (("people.send_code", True), ("people.print_slip", False)):
-        whose = [(None, one.person_id) for one in made if bool(one.channel) == sent]
-        journal.write_each(by, act, whose, now, place=place_id)
+        audit_targets = [
+            (None, activation.person_id) for activation in activations if bool(activation.channel) == sent
+        ]
+        journal.write_each(by, act, audit_targets, now, place=place_id)
     db.session.flush()
-    return made
+    return activations
 
 
 def activate(
@@ -141,14 +143,14 @@ def choose(person_id: int, login: str, password_hash: str, now: datetime) -> Acc
     return account
 
 
-def _login(wished: str, account: Account | None) -> str:
+def _login(requested: str, account: Account | None) -> str:
     """Return the requested login; if it is blank, the existing one or a random number.
 
     Raises `Refused` if it is invalid or taken.
     """
-    if not wished.strip():
+    if not requested.strip():
         return account.login if account else _free_number()
-    name = code_rules.require_login(wished)
+    name = code_rules.require_login(requested)
     require((account and account.login == name) or not queries.login_taken(name), rules.LOGIN_TAKEN)
     return name
 

@@ -26,8 +26,8 @@ def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
     `choose(login, password_hash)` saves them and returns the account.
     """
     account = db.session.get(Account, person_id)
-    known = account is not None and bool(account.password_hash)
-    form = ChoosePassword() if known else ChooseAccount(login=account.login if account else "")
+    has_password = account is not None and bool(account.password_hash)
+    form = ChoosePassword() if has_password else ChooseAccount(login=account.login if account else "")
     extra, status = [], 200
     if form.is_submitted():
         try:
@@ -35,7 +35,7 @@ def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
             require(rules.strong(form.password.data), rules.WEAK_PASSWORD)
             new_hash = actions.hash_password(form.password.data)
             next_page = same_site(session.get(NEXT), url_for("people.activated"))
-            two_step_views.let_in(choose("" if known else form.login.data or "", new_hash))
+            two_step_views.let_in(choose("" if has_password else form.login.data or "", new_hash))
             return redirect(next_page, 303)
         except Refused as refused:
             extra, status = [] if form.errors else format_refusal_lines(refused), refused.refusal.status
@@ -43,7 +43,7 @@ def choosing(person_id: int, choose: Callable[[str, str], Account]) -> Any:
         "community/people/activation/password.html",
         form=form,
         action=request.path,
-        login=account.login if account and known else "",
+        login=account.login if account and has_password else "",
         name=queries.names([person_id])[person_id],
         extra=extra,
     )

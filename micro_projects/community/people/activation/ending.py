@@ -85,8 +85,8 @@ def _end_code(person_id: int, now: datetime) -> bool:
     if code is None or code.used_at or code.ended_at:
         return False
     # a sent code without an issuer was requested at /register
-    operators = code.issued_by is None and not code.channel
-    if operators or _could_still(code.issued_by, code.place_id, person_id, now):
+    issued_by_operator = code.issued_by is None and not code.channel
+    if issued_by_operator or _could_still(code.issued_by, code.place_id, person_id, now):
         return False
     end_codes([person_id], now)
     return now < code.expires_at
@@ -98,10 +98,12 @@ def _end_password(person_id: int, now: datetime) -> bool:
 
     If no administrator could restore access, the owner is only asked to change it.
     """
-    typed = office_queries.password_typed_by_other(person_id) if codes.logins([person_id]) else None
-    if typed is None or _could_still(typed.person_id, typed.place_id, person_id, now):
+    password_entry = office_queries.password_typed_by_other(person_id) if codes.logins([person_id]) else None
+    if password_entry is None or _could_still(
+        password_entry.person_id, password_entry.place_id, person_id, now
+    ):
         return False
-    if not codes.logins([one.person_id for one in _administrators(person_id, now)]):
+    if not codes.logins([admin.person_id for admin in _administrators(person_id, now)]):
         people_hooks.notify_people.emit(
             [person_id], build_message(CHANGE_PASSWORD), "/account", now, at_once=True
         )
@@ -125,9 +127,9 @@ def _administrators(person_id: int, now: datetime) -> list[queries.Holder]:
     ties = codes.ties([person_id], now)[person_id]
     paths = [*ties.roles, *filter(None, [ties.roll])]
     return [
-        one
-        for one in queries.holders(paths[0], now, ["admin"])
-        if one.person_id != person_id and all(at.startswith(one.path) for at in paths)
+        admin
+        for admin in queries.holders(paths[0], now, ["admin"])
+        if admin.person_id != person_id and all(path.startswith(admin.path) for path in paths)
     ]
 
 
@@ -138,11 +140,14 @@ def _ask_for_another(person_id: int, to_owner: str, to_helpers: str, now: dateti
     people_hooks.notify_people.emit([person_id], build_message(to_owner), "/activate", now, at_once=True)
     if codes.logins([person_id]):
         return
-    able = _administrators(person_id, now)
-    if nearest := max((one.path for one in able), key=len, default=""):
-        told, place = [one.person_id for one in able if one.path == nearest], nearest.split("/")[-2]
+    admins = _administrators(person_id, now)
+    if nearest := max((admin.path for admin in admins), key=len, default=""):
+        recipients, place = (
+            [admin.person_id for admin in admins if admin.path == nearest],
+            nearest.split("/")[-2],
+        )
         people_hooks.notify_people.emit(
-            told, build_message(to_helpers), f"/people/{place}/slips", now, at_once=True
+            recipients, build_message(to_helpers), f"/people/{place}/slips", now, at_once=True
         )
 
 
@@ -151,15 +156,17 @@ def before_new_phones(indexes: Mapping[int, bytes | None], now: datetime) -> lis
     ids whose number changes.
     """
     ids = list(indexes)
-    same: set[int] = set()
+    unchanged_ids: set[int] = set()
     for start in range(0, len(ids), _AT_ONCE):
         query = select(PersonSecret.person_id, PersonSecret.blind_index).where(
             PersonSecret.person_id.in_(ids[start : start + _AT_ONCE]), PersonSecret.kind == "phone"
         )
-        same |= {person_id for person_id, index in db.session.execute(query) if index == indexes[person_id]}
-    other = [person_id for person_id in ids if person_id not in same]
-    end_sent(other, ["phone"], now)
-    return other
+        unchanged_ids |= {
+            person_id for person_id, index in db.session.execute(query) if index == indexes[person_id]
+        }
+    changed_ids = [person_id for person_id in ids if person_id not in unchanged_ids]
+    end_sent(changed_ids, ["phone"], now)
+    return changed_ids
 
 
 def start_phone_wait(person_ids: Sequence[int], now: datetime) -> None:

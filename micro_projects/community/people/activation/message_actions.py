@@ -26,27 +26,28 @@ def send(by: Actor, place: Place, person_ids: Collection[int], now: datetime, *,
     """
     permit(by, "people.print_slips", place.id, place.path)
     actions.require_help(by, place, person_ids, now)
-    return _send(by, place, person_ids, now, waited_for=waited_for, life=rules.LIFE)
+    return _send(by, place, person_ids, now, waited_for=waited_for, lifetime=rules.LIFE)
 
 
 def in_turns(place: Place, now: datetime) -> list[list[int]]:
     """Return the ids of residents who need an activation code and can be reached by message, in batches of one
     transaction each.
     """
-    return _turns([one.person_id for one in queries.residents(place.id, now, None, by_message=True)])
+    return _turns([person.person_id for person in queries.residents(place.id, now, None, by_message=True)])
 
 
-def _turns(all_: list[int]) -> list[list[int]]:
+def _turns(person_ids: list[int]) -> list[list[int]]:
     """Split person ids into batches of one transaction each."""
-    return [all_[start : start + rules.AT_ONCE] for start in range(0, len(all_), rules.AT_ONCE)]
+    return [person_ids[start : start + rules.AT_ONCE] for start in range(0, len(person_ids), rules.AT_ONCE)]
 
 
 def send_to_waiting(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
     """Send activation codes to those residents of a batch who still need one, and return the count."""
-    still = [
-        one.person_id for one in queries.residents(place.id, now, None, by_message=True, among=person_ids)
+    waiting_ids = [
+        person.person_id
+        for person in queries.residents(place.id, now, None, by_message=True, among=person_ids)
     ]
-    return send(by, place, still, now, waited_for=False) if still else 0
+    return send(by, place, waiting_ids, now, waited_for=False) if waiting_ids else 0
 
 
 def officials_in_turns(by: Actor, place: Place, now: datetime) -> list[list[int]]:
@@ -59,44 +60,50 @@ def officials_in_turns(by: Actor, place: Place, now: datetime) -> list[list[int]
 
 def send_to_officials(by: Actor, place: Place, person_ids: Sequence[int], now: datetime) -> int:
     """Send activation codes to those role holders of a batch who still need one, and return the count."""
-    still = _unsent(queries.officials(place.path, now, among=person_ids))
-    return send(by, place, still, now, waited_for=False) if still else 0
+    waiting_ids = _unsent(queries.officials(place.path, now, among=person_ids))
+    return send(by, place, waiting_ids, now, waited_for=False) if waiting_ids else 0
 
 
 def _unsent(officials: Sequence[queries.Waiting]) -> list[int]:
     """Return the person ids of the role holders who have neither a valid activation code nor a recent delivery
     failure.
     """
-    return [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
+    return [official.person_id for official in officials if not (official.slip_until or official.undelivered)]
 
 
 def send_to_asker(by: Actor, place: Place, person_id: int, now: datetime) -> None:
     """Send a short-lived code to a person whose self-service request matched the roll, at their registered address."""
-    _send(by, place, [person_id], now, waited_for=True, life=rules.ASKED_LIFE)
+    _send(by, place, [person_id], now, waited_for=True, lifetime=rules.ASKED_LIFE)
 
 
 def _send(
-    by: Actor, place: Place, person_ids: Collection[int], now: datetime, *, waited_for: bool, life: timedelta
+    by: Actor,
+    place: Place,
+    person_ids: Collection[int],
+    now: datetime,
+    *,
+    waited_for: bool,
+    lifetime: timedelta,
 ) -> int:
-    """Issue activation codes valid for `life`, queue them for the people who can be reached by message, and return
+    """Issue activation codes valid for `lifetime`, queue them for the people who can be reached by message, and return
     the count. Raises `Refused` if nobody can.
     """
     channels = queries.reached_by(list(person_ids))
     require(channels, rules.NOT_REACHED)
-    drawn = actions.draw(channels)
-    macs = {person_id: queries.mac(code) for person_id, code in drawn.items()}
-    made = actions.let_serve(by, place.id, macs, now, channels=channels, life=life)
-    leaving = [Outgoing(one, drawn[one.person_id]) for one in made]
-    people_hooks.send_activation_codes(leaving, now, waited_for=waited_for)
-    return len(made)
+    new_codes = actions.draw(channels)
+    macs = {person_id: queries.mac(code) for person_id, code in new_codes.items()}
+    activations = actions.let_serve(by, place.id, macs, now, channels=channels, life=lifetime)
+    outgoing = [Outgoing(activation, new_codes[activation.person_id]) for activation in activations]
+    people_hooks.send_activation_codes(outgoing, now, waited_for=waited_for)
+    return len(activations)
 
 
 def note_all(activation_ids: Sequence[int], now: datetime, *, arrived: bool) -> None:
     """Record whether these activation codes' messages were delivered; undelivered codes are cancelled."""
-    came = {"sent_at": now} if arrived else {"undelivered_at": now, "ended_at": now}
+    changes = {"sent_at": now} if arrived else {"undelivered_at": now, "ended_at": now}
     db.session.execute(
         update(Activation)
         .where(Activation.id.in_(activation_ids), Activation.used_at.is_(None), Activation.ended_at.is_(None))
-        .values(**came)
+        .values(**changes)
         .execution_options(synchronize_session=False)
     )

@@ -32,23 +32,23 @@ def slips(place: Place, drawn: Mapping[int, str], now: datetime) -> bytes:
     The audit entry for issuing the codes accounts for decrypting the names.
     """
     names, logins = queries.secrets(list(drawn), "name"), codes.logins(list(drawn))
-    found = codes.whereabouts(list(drawn), now)
+    addresses = codes.whereabouts(list(drawn), now)
     with force_chinese():
         data = {**documents.frame(_("开通账号"), place.name, ""), **_said(now)}
         data["slips"] = [
             _slip(names.get(person_id, ""), logins.get(person_id, ""), code)
-            | {"to": _to(found.get(person_id))}
+            | {"to": _to(addresses.get(person_id))}
             for person_id, code in drawn.items()
         ]
     with acquire_slot():
         return typeset("activation_slips", data, dated=now)
 
 
-def _to(found: codes.Found | None) -> str:
+def _to(address: codes.Found | None) -> str:
     """Return the slip's address line (household, or area and role), which distinguishes people with the same name."""
-    if found is None:
+    if address is None:
         return ""
-    return f"{found.where} · {_(ROLES[found.role])}" if found.role else found.where
+    return f"{address.where} · {_(ROLES[address.role])}" if address.role else address.where
 
 
 def _slip(name: str, login: str, code: str) -> dict[str, Any]:
@@ -56,20 +56,20 @@ def _slip(name: str, login: str, code: str) -> dict[str, Any]:
     grouped = base32.grouped(code, GROUP)
     lead = _("用这张纸给自己的账号设一个新密码。您的账号是 %(login)s。", login=login) if login else ""
     # A URL fragment is not sent to the server, so the code stays out of logs.
-    square = draw_qr_code(f"{current_app.extensions['settings'].base_url}{ADDRESS}#{grouped}")
+    qr_code = draw_qr_code(f"{current_app.extensions['settings'].base_url}{ADDRESS}#{grouped}")
     return {
         "name": name,
         "code": grouped.replace("-", " "),
-        "square": square,
+        "square": qr_code,
         "lead": lead or _("用这张纸开通您的账号，密码由您自己定。"),
     }
 
 
 def _said(now: datetime) -> dict[str, Any]:
     """Return the instruction texts printed on every account activation slip, as template data."""
-    plain = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
+    display_url = readable(f"{current_app.extensions['settings'].base_url}{ADDRESS}").partition("://")[2]
     return {
-        "way": _("用手机扫右边的二维码；或者打开 %(address)s，填下面的码：", address=plain),
+        "way": _("用手机扫右边的二维码；或者打开 %(address)s，填下面的码：", address=display_url),
         "square_alt": _("打开开通页面的二维码"),
         "until": _("%(until)s前有效，只能用一次。", until=last_minute(now + LIFE)),
         "note": _(

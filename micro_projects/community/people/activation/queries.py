@@ -78,10 +78,10 @@ def officials(
         .order_by(Place.path, RoleHolding.id)
         .limit(limit)
     )
-    each: dict[int, Waiting] = {}
+    by_person: dict[int, Waiting] = {}
     for row in db.session.execute(query):
-        each.setdefault(row[0], Waiting(*row))
-    return list(each.values())
+        by_person.setdefault(row[0], Waiting(*row))
+    return list(by_person.values())
 
 
 def officials_without_code(path: str, now: datetime) -> int:
@@ -118,7 +118,9 @@ def residents(
         .order_by(RollEntry.id)
     )
     rows = sorted(db.session.execute(query), key=lambda row: (row.grid_id or 0, door_order(row.household)))
-    return [Waiting(r[0], r[1], r[2], r[3] or "", None) for r in rows[:limit]]
+    return [
+        Waiting(resident[0], resident[1], resident[2], resident[3] or "", None) for resident in rows[:limit]
+    ]
 
 
 class Count(NamedTuple):
@@ -134,13 +136,13 @@ class Count(NamedTuple):
 
 def resident_count(place_id: int, now: datetime) -> Count:
     """Count a community's residents without an account, by activation status."""
-    none = Activation.id.is_(None)
+    has_no_code = Activation.id.is_(None)
     query = _residents(
         now,
         func.count(),
         func.count(Activation.id),
-        func.count(case((and_(none, _can_reach(now)), 1))),
-        func.count(case((and_(none, _undelivered(now)), 1))),
+        func.count(case((and_(has_no_code, _can_reach(now)), 1))),
+        func.count(case((and_(has_no_code, _undelivered(now)), 1))),
     )
     return Count(*db.session.execute(query.where(RollEntry.place_id == place_id)).one())
 
@@ -157,17 +159,19 @@ def reached_by(person_ids: Sequence[int], among: Collection[str] | None = None) 
     """
     channels = [channel for channel in open_channels() if channel in (among or rules.CODES_GO_BY)]
     kinds = [ADDRESSES[channel] for channel in channels]
-    known: dict[int, set[str]] = {}
+    kinds_by_person: dict[int, set[str]] = {}
     for start in range(0, len(person_ids) if kinds else 0, 500):
         query = select(PersonSecret.person_id, PersonSecret.kind).where(
             PersonSecret.person_id.in_(person_ids[start : start + 500]), an_address(kinds)
         )
         for person_id, kind in db.session.execute(query):
-            known.setdefault(person_id, set()).add(kind)
+            kinds_by_person.setdefault(person_id, set()).add(kind)
     return {
-        one: next(channel for channel in channels if ADDRESSES[channel] in known[one])
-        for one in person_ids
-        if one in known
+        recipient_id: next(
+            channel for channel in channels if ADDRESSES[channel] in kinds_by_person[recipient_id]
+        )
+        for recipient_id in person_ids
+        if recipient_id in kinds_by_person
     }
 
 
@@ -215,18 +219,18 @@ def ties(person_ids: Sequence[int], now: datetime) -> dict[int, Ties]:
     roles: dict[int, list[str]] = {person_id: [] for person_id in person_ids}
     rolls: dict[int, str] = {}
     for start in range(0, len(person_ids), 500):
-        some = person_ids[start : start + 500]
-        offices = select(RoleHolding.person_id, Place.path).join(Place, Place.id == RoleHolding.place_id)
+        batch = person_ids[start : start + 500]
+        role_query = select(RoleHolding.person_id, Place.path).join(Place, Place.id == RoleHolding.place_id)
         for person_id, path in db.session.execute(
-            offices.where(RoleHolding.person_id.in_(some), _not_over(now))
+            role_query.where(RoleHolding.person_id.in_(batch), _not_over(now))
         ):
             roles[person_id].append(path)
-        listed = select(RollEntry.person_id, Place.path).join(Place, Place.id == RollEntry.place_id)
+        roll_query = select(RollEntry.person_id, Place.path).join(Place, Place.id == RollEntry.place_id)
         for person_id, path in db.session.execute(
-            listed.where(RollEntry.person_id.in_(some), RollEntry.removed_at.is_(None))
+            roll_query.where(RollEntry.person_id.in_(batch), RollEntry.removed_at.is_(None))
         ):
             rolls[person_id] = path
-    return {one: Ties(tuple(roles[one]), rolls.get(one)) for one in person_ids}
+    return {id_: Ties(tuple(roles[id_]), rolls.get(id_)) for id_ in person_ids}
 
 
 def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) -> set[int]:
@@ -236,9 +240,10 @@ def helped_by(by: Actor, path: str, person_ids: Sequence[int], now: datetime) ->
     if by.holds(frozenset({"admin"}), queries.list_ancestor_paths(path)[0]):
         return set(person_ids)
     return {
-        one
-        for one, theirs in ties(person_ids, now).items()
-        if may_help(by, path, theirs) and (theirs.roles or theirs.roll or administered(by, one))
+        person_id
+        for person_id, person_ties in ties(person_ids, now).items()
+        if may_help(by, path, person_ties)
+        and (person_ties.roles or person_ties.roll or administered(by, person_id))
     }
 
 
@@ -246,8 +251,12 @@ def in_office_beyond(by: Actor, path: str, person_ids: Sequence[int], now: datet
     """Return those of the people, on or joining the roll at `path`, who hold a role that puts their account beyond
     the authority of `by`.
     """
-    every = ties(person_ids, now).items()
-    return {one for one, theirs in every if not may_help(by, path, Ties(theirs.roles, path))}
+    all_ties = ties(person_ids, now).items()
+    return {
+        person_id
+        for person_id, person_ties in all_ties
+        if not may_help(by, path, Ties(person_ties.roles, path))
+    }
 
 
 def administered(by: Actor, person_id: int) -> bool:
@@ -261,7 +270,7 @@ def administered(by: Actor, person_id: int) -> bool:
 def ever_at(person_id: int) -> Sequence[Place]:
     """Return the areas where a person was ever on the roll or held a role."""
     places = union(
-        *(select(one.place_id).where(one.person_id == person_id) for one in (RollEntry, RoleHolding))
+        *(select(model.place_id).where(model.person_id == person_id) for model in (RollEntry, RoleHolding))
     )
     return db.session.scalars(select(Place).where(Place.id.in_(places)).order_by(Place.path)).all()
 
@@ -276,9 +285,9 @@ def of_tokens(tokens: Sequence[str]) -> dict[int, str]:
 
 def own_officials(by: Actor, path: str, now: datetime) -> list[Waiting]:
     """Return the role holders without an account in or below the area to whom `by` may issue activation codes."""
-    every = officials(path, now)
-    helped = helped_by(by, path, [one.person_id for one in every], now)
-    return [one for one in every if one.person_id in helped]
+    all_officials = officials(path, now)
+    permitted_ids = helped_by(by, path, [official.person_id for official in all_officials], now)
+    return [official for official in all_officials if official.person_id in permitted_ids]
 
 
 def without_account() -> ColumnElement[bool]:
@@ -286,10 +295,10 @@ def without_account() -> ColumnElement[bool]:
     return or_(Account.person_id.is_(None), and_(Account.password_hash == "", Account.closed_at.is_(None)))
 
 
-def _slip(now: datetime, of: InstrumentedAttribute[int] = Person.id) -> ColumnElement[bool]:
+def _slip(now: datetime, person_id: InstrumentedAttribute[int] = Person.id) -> ColumnElement[bool]:
     """Return the join condition for a person's currently valid activation code."""
     return and_(
-        Activation.person_id == of,
+        Activation.person_id == person_id,
         Activation.used_at.is_(None),
         Activation.ended_at.is_(None),
         Activation.expires_at > now,
@@ -307,21 +316,21 @@ def whereabouts(person_ids: Sequence[int], now: datetime) -> dict[int, Found]:
     """Return where to hand each person their activation slip (role and area, else household), by person id; two
     queries per 500.
     """
-    found: dict[int, Found] = {}
+    addresses: dict[int, Found] = {}
     for start in range(0, len(person_ids), 500):
-        some = person_ids[start : start + 500]
+        batch = person_ids[start : start + 500]
         homes = select(RollEntry.person_id, RollEntry.household).where(
-            RollEntry.person_id.in_(some), RollEntry.removed_at.is_(None)
+            RollEntry.person_id.in_(batch), RollEntry.removed_at.is_(None)
         )
-        found |= {row[0]: Found("", row[1]) for row in db.session.execute(homes)}
+        addresses |= {row[0]: Found("", row[1]) for row in db.session.execute(homes)}
         offices = (
             select(RoleHolding.person_id, RoleHolding.role, Place.name)
             .join(Place, Place.id == RoleHolding.place_id)
-            .where(RoleHolding.person_id.in_(some), _not_over(now))
+            .where(RoleHolding.person_id.in_(batch), _not_over(now))
             .order_by(RoleHolding.id.desc())
         )
-        found |= {row[0]: Found(row[1], row[2]) for row in db.session.execute(offices)}
-    return found
+        addresses |= {row[0]: Found(row[1], row[2]) for row in db.session.execute(offices)}
+    return addresses
 
 
 def _not_over(now: datetime) -> ColumnElement[bool]:
@@ -331,16 +340,16 @@ def _not_over(now: datetime) -> ColumnElement[bool]:
 
 def logins(person_ids: Sequence[int]) -> dict[int, str]:
     """Return logins by person id for those who have a password; one query per 500."""
-    found: dict[int, str] = {}
+    login_by_person: dict[int, str] = {}
     for start in range(0, len(person_ids), 500):
         query = select(Account.person_id, Account.login).where(
             Account.person_id.in_(person_ids[start : start + 500]), Account.password_hash != ""
         )
-        found |= {row[0]: row[1] for row in db.session.execute(query)}
-    return found
+        login_by_person |= {row[0]: row[1] for row in db.session.execute(query)}
+    return login_by_person
 
 
 def without_password(person_ids: Sequence[int]) -> list[int]:
     """Return those of the people who cannot sign in yet, in the given order."""
-    there = logins(person_ids)
-    return [person_id for person_id in person_ids if person_id not in there]
+    login_by_person = logins(person_ids)
+    return [person_id for person_id in person_ids if person_id not in login_by_person]

@@ -122,6 +122,6 @@ def require_in_force(code: Code, now: datetime) -> None:
 
 def require_login(login: str) -> str:
     """Return a login normalised to lower case. Raises `Refused` (422) if its format is invalid."""
-    plain = typed_login(login)
-    require(_LOGIN.fullmatch(plain), LOGIN_WRONG)
-    return plain
+    normalized = typed_login(login)
+    require(_LOGIN.fullmatch(normalized), LOGIN_WRONG)
+    return normalized

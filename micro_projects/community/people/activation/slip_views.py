@@ -36,18 +36,20 @@ def print_slips(place: str) -> Any:
     """Issue codes for the next batch of role holders or residents, and return their slips as a PDF that is not
     stored.
     """
-    where, form = _mine(place), PrintSlips()
+    area, form = _mine(place), PrintSlips()
     try:
-        require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
+        require(form.seen.data == str(codes.newest(area.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
             waiting = [
-                one for one in codes.own_officials(get_actor(), where.path, now()) if not one.slip_until
+                person
+                for person in codes.own_officials(get_actor(), area.path, now())
+                if not person.slip_until
             ]
         else:
-            waiting = codes.residents(where.id, now(), code_rules.MOST)
-        return printed(where, [one.person_id for one in waiting[: code_rules.MOST]])
+            waiting = codes.residents(area.id, now(), code_rules.MOST)
+        return printed(area, [person.person_id for person in waiting[: code_rules.MOST]])
     except Refused as refused:
-        return _page(where, format_refusal_lines(refused)), refused.refusal.status
+        return _page(area, format_refusal_lines(refused)), refused.refusal.status
 
 
 @bp.post("/people/<place>/slips/<token>")
@@ -63,43 +65,43 @@ def send_codes(place: str) -> Any:
     """Send activation codes to all reachable residents or role holders without an account, in several short
     transactions.
     """
-    where, form = _mine(place), PrintSlips()
-    sent = 0
+    area, form = _mine(place), PrintSlips()
+    sent_count = 0
     try:
-        require(form.seen.data == str(codes.newest(where.id)), code_rules.SLIPS_AGAIN)
+        require(form.seen.data == str(codes.newest(area.id)), code_rules.SLIPS_AGAIN)
         if form.who.data == "office":
-            for some in message_actions.officials_in_turns(get_actor(), where, now()):
+            for batch in message_actions.officials_in_turns(get_actor(), area, now()):
                 with begin_write() as at:
-                    sent += message_actions.send_to_officials(get_actor(), where, some, at)
+                    sent_count += message_actions.send_to_officials(get_actor(), area, batch, at)
         else:
-            for some in message_actions.in_turns(where, now()):
+            for batch in message_actions.in_turns(area, now()):
                 with begin_write() as at:
-                    sent += message_actions.send_to_waiting(get_actor(), where, some, at)
-        require(sent, code_rules.NOT_REACHED)
+                    sent_count += message_actions.send_to_waiting(get_actor(), area, batch, at)
+        require(sent_count, code_rules.NOT_REACHED)
     except Refused as refused:
-        return _page(where, format_refusal_lines(refused)), refused.refusal.status
-    return redirect(url_for("people.slips", place=where.code, sent=sent), 303)
+        return _page(area, format_refusal_lines(refused)), refused.refusal.status
+    return redirect(url_for("people.slips", place=area.code, sent=sent_count), 303)
 
 
 @bp.post("/people/<place>/codes/<token>")
 @allow("people.print_slips")
 def send_code(place: str, token: str) -> Any:
     """Send an activation code immediately to one person at the service counter, cancelling any earlier one."""
-    where, person = _mine(place), queries.by_token(token)
+    area, person = _mine(place), queries.by_token(token)
     with begin_form_write() as at:
-        message_actions.send(get_actor(), where, [person.id], at, waited_for=True)
-    return redirect(url_for("people.sent_code", place=where.code, token=token), 303)
+        message_actions.send(get_actor(), area, [person.id], at, waited_for=True)
+    return redirect(url_for("people.sent_code", place=area.code, token=token), 303)
 
 
 @bp.get("/people/<place>/codes/<token>")
 @allow("people.print_slips")
 def sent_code(place: str, token: str) -> Any:
     """Show the delivery status of a person's latest activation code, and offer a printed slip if it failed."""
-    where, person = _mine(place), queries.by_token(token)
-    actions.require_help(get_actor(), where, [person.id], now())
+    area, person = _mine(place), queries.by_token(token)
+    actions.require_help(get_actor(), area, [person.id], now())
     return render_template(
         "community/people/activation/sent.html",
-        place=where,
+        place=area,
         person=person,
         code=codes.last_code(person.id),
         reached=person.id in codes.reached_by([person.id]),
@@ -111,22 +113,24 @@ def printed(place: Place, person_ids: Sequence[int]) -> Response:
     taken.
     """
     require(person_ids, code_rules.NO_SLIPS)
-    drawn = actions.draw(person_ids)
-    actions.require_help(get_actor(), place, drawn, now())
-    made = printing.slips(place, drawn, now())
+    new_codes = actions.draw(person_ids)
+    actions.require_help(get_actor(), place, new_codes, now())
+    pdf = printing.slips(place, new_codes, now())
     with begin_write() as at:
-        actions.issue(get_actor(), place, drawn, at)
-    answer = Response(made, mimetype="application/pdf")
-    save_as(answer, f"{place.code}-slips.pdf")
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+        actions.issue(get_actor(), place, new_codes, at)
+    response = Response(pdf, mimetype="application/pdf")
+    save_as(response, f"{place.code}-slips.pdf")
+    response.headers["Cache-Control"] = "no-store"
+    return response
 
 
 def _page(place: Place, extra: Sequence[str] = ()) -> str:
     """Render the activation slips page with the error lines `extra`."""
     administers = may(get_actor(), "people.give_role", place.id, place.path)
     officials = codes.own_officials(get_actor(), place.path, now()) if administers else []
-    waiting = [one.person_id for one in officials if not (one.slip_until or one.undelivered)]
+    waiting = [
+        official.person_id for official in officials if not (official.slip_until or official.undelivered)
+    ]
     return render_template(
         "community/people/activation/slips.html",
         place=place,

@@ -57,17 +57,17 @@ def activate() -> Any:
     return render_template("community/people/activation/code.html", form=form), status
 
 
-def _typed(typed: str) -> Activation | PersonRequest:
+def _typed(raw_code: str) -> Activation | PersonRequest:
     """Return the valid activation or the tracked request for a typed code, else raise `Refused`.
 
     Only wrong codes are rate-limited.
     """
-    code = code_rules.require_typed(typed)
+    code = code_rules.require_typed(raw_code)
     slip = codes.typed(code)
     if slip is None:
-        asked = requests.by_mac(codes.mac(code))
-        if asked is not None:
-            return asked
+        person_request = requests.by_mac(codes.mac(code))
+        if person_request is not None:
+            return person_request
         raise _wrong(request.remote_addr or "")
     code_rules.require_in_force(slip, now())
     return slip
@@ -78,11 +78,11 @@ def _wrong(address: str) -> Refused:
     limit.
     """
     limits = {f"slip|{address}": code_rules.TRIES, "slip": code_rules.ALL_TRIES}
-    keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
+    keys = {queries.vault().index("attempt", key): limit for key, limit in limits.items()}
     at = now()
     minutes = max(
-        rules.compute_wait_minutes(queries.attempts([key], at - rules.WINDOW), at, most)
-        for key, most in keys.items()
+        rules.compute_wait_minutes(queries.attempts([key], at - rules.WINDOW), at, limit)
+        for key, limit in keys.items()
     )
     if minutes:
         return Refused(code_rules.WAIT, minutes=minutes)
@@ -98,12 +98,12 @@ def choose_password() -> Any:
     slip = _ticket()
     origin = queries.vault().index("origin", request.remote_addr or "").hex()[:16]
 
-    def choose(login: str, password_hash: str) -> Account:
+    def redeem_code(login: str, password_hash: str) -> Account:
         """Redeem the activation code with this login and password hash, and return the account."""
         with begin_write() as at:
             return activating.activate(activating.HOLDER, slip.id, login, password_hash, at, origin=origin)
 
-    return choosing(slip.person_id, choose)
+    return choosing(slip.person_id, redeem_code)
 
 
 def _ticket() -> Activation:
@@ -113,8 +113,10 @@ def _ticket() -> Activation:
     """
     slip_id, since = session.get(TICKET) or (0, "")
     slip = require_found(db.session.get(Activation, slip_id), code_rules.TICKET_OVER)
-    typed = datetime.fromisoformat(since)  # a restored database may reuse the id for a later code
-    require(slip.issued_at <= typed and now() - typed <= code_rules.TICKET_LIFE, code_rules.TICKET_OVER)
+    entered_at = datetime.fromisoformat(since)  # a restored database may reuse the id for a later code
+    require(
+        slip.issued_at <= entered_at and now() - entered_at <= code_rules.TICKET_LIFE, code_rules.TICKET_OVER
+    )
     code_rules.require_in_force(slip, now())
     return slip
 

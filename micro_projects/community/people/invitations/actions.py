@@ -56,8 +56,8 @@ def redeem_invitation(by: Actor, code: str, details: Details, now: datetime) -> 
     invitation = require_found(queries.find_valid(code, now), rules.INVALID)
     place = db.session.get_one(Place, invitation.place_id)
     require(not place.needs_id_number, rules.ID_NUMBER_NEEDED)
-    known = queries.find_person(place.id, details.name, details.phone, details.household)
-    require(known in (None, by.person_id), rules.REGISTERED_ALREADY)
+    existing_id = queries.find_person(place.id, details.name, details.phone, details.household)
+    require(existing_id in (None, by.person_id), rules.REGISTERED_ALREADY)
     person_id = by.person_id or people_actions.add_person(by, details.name, now, phone=details.phone).id
     require_on_none(person_id, place)
     entry = people_actions.enrol(

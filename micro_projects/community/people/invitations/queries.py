@@ -51,4 +51,6 @@ def find_person(place_id: int, name: str, phone: str, household: str) -> int | N
         RollEntry.removed_at.is_(None),
     )
     names = people.secrets(db.session.scalars(query).all(), "name")
-    return next((one for one, known in names.items() if bare(known) == bare(name)), None)
+    return next(
+        (member_id for member_id, member_name in names.items() if bare(member_name) == bare(name)), None
+    )

@@ -48,13 +48,13 @@ def show_invitations(place: str) -> Any:
 @allow("people.invite")
 def revoke_invitations(place: str) -> Any:
     """Cancel the codes that have not been used."""
-    community, back = places.community(place), url_for("people.show_invitations", place=place)
-    take_back(back, now())
+    community, return_url = places.community(place), url_for("people.show_invitations", place=place)
+    take_back(return_url, now())
     return handle_form(
         None,
         lambda at: actions.revoke_invitations(get_actor(), community, at),
         lambda refused: _render_invitations(community, InviteForm(None), refused),
-        back,
+        return_url,
     )
 
 
@@ -83,11 +83,13 @@ def _render_invitations(place: Place, form: InviteForm, refused: Refused | None)
 @allow("people.register")
 def join() -> Any:
     """Admit a resident who has an invitation code; without one, file a request for staff to approve."""
-    communities = [one for one in places.communities() if not one.needs_id_number]
+    communities = [community for community in places.communities() if not community.needs_id_number]
     if not communities:
         return redirect(url_for("people.register"), 303)
     form = JoinForm(place=communities[0].code, code=read_secret(INVITATION, now()))
-    form.place.choices = [SelectChoice(*one) for one in places.choices(communities, get_place_name).items()]
+    form.place.choices = [
+        SelectChoice(*choice) for choice in places.choices(communities, get_place_name).items()
+    ]
 
     def limit_rate() -> None:
         """Count the attempt unless its code is valid: a whole meeting may join from one network."""
@@ -120,8 +122,8 @@ def _redeem(form: JoinForm, at: datetime) -> str:
 
 def _ask_for_approval(form: JoinForm, at: datetime) -> str:
     """File the request and return the URL of its tracking code, which a double click does not change."""
-    typed = {name: form[name].data or "" for name in ("name", "phone", "household")}
-    submission = f"{session['csrf_token']}|{request.form.get('once')}|{form.place.data}|{typed}"
+    details = {name: form[name].data or "" for name in ("name", "phone", "household")}
+    submission = f"{session['csrf_token']}|{request.form.get('once')}|{form.place.data}|{details}"
     code = base32.of_secret(people.vault().index("request-code", submission), LENGTH)
-    requests.ask(requests.VISITOR, places.community(form.place.data), "register", typed, at, code)
+    requests.ask(requests.VISITOR, places.community(form.place.data), "register", details, at, code)
     return store_tracking_code(code)

@@ -96,7 +96,7 @@ def forget_person(by: Actor, person_id: int, now: datetime) -> None:
 
 def _forget(person_id: int, kinds: tuple[str, ...]) -> None:
     """Delete a person's fields of these kinds and their former phone numbers, and reindex their roll entry."""
-    which = PersonSecret.kind.in_(kinds) | PersonSecret.kind.startswith(FORMER_PHONE)
-    db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id, which))
+    condition = PersonSecret.kind.in_(kinds) | PersonSecret.kind.startswith(FORMER_PHONE)
+    db.session.execute(delete(PersonSecret).where(PersonSecret.person_id == person_id, condition))
     if (entry := queries.entry_of(person_id)) is not None:
         clues.put(clues.prepare([entry]))

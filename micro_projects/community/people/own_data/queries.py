@@ -23,9 +23,9 @@ def is_gone(person_id: int, now: datetime) -> bool:
 
 def was_closed(person_id: int) -> bool:
     """Return whether a person's account was ever closed, by them or on their behalf."""
-    own = (JournalEntry.person_id == person_id, JournalEntry.act == "people.close_account")
-    for_them = (JournalEntry.on_behalf_of == person_id, JournalEntry.act == "people.close_account_for")
-    return bool(db.session.scalar(select(exists().where(*own) | exists().where(*for_them))))
+    by_owner = (JournalEntry.person_id == person_id, JournalEntry.act == "people.close_account")
+    by_staff = (JournalEntry.on_behalf_of == person_id, JournalEntry.act == "people.close_account_for")
+    return bool(db.session.scalar(select(exists().where(*by_owner) | exists().where(*by_staff))))
 
 
 def select_forgotten(left: Moment, on: Day) -> Select[int, datetime | None]:
@@ -56,10 +56,10 @@ def _not_needed(on: Day) -> tuple[ColumnElement[bool], ...]:
     """Return the SQL conditions that a person's data is not yet erased and no longer needed: no active account, and
     no role after `on` (contractors are kept three years longer).
     """
-    for_a_firm = (RoleHolding.role == "contractor") & (RoleHolding.until_on > on - FIRMS_LONGER)
+    is_recent_contractor = (RoleHolding.role == "contractor") & (RoleHolding.until_on > on - FIRMS_LONGER)
     office = exists().where(
         RoleHolding.person_id == PersonKey.person_id,
-        or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > on, for_a_firm),
+        or_(RoleHolding.until_on.is_(None), RoleHolding.until_on > on, is_recent_contractor),
     )
     account = exists().where(
         Account.person_id == PersonKey.person_id, Account.closed_at.is_(None), Account.password_hash != ""

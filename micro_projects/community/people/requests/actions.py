@@ -92,14 +92,14 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
     permit(by, "people.decide_request", place.id, place.path)
     require(request.place_id == place.id, request_rules.NO_REQUEST)
     require(request.decided_at is None, request_rules.DECIDED)
-    said, person_id = _details(requests.typed(request)), requests.whose(request)
+    details, person_id = _details(requests.typed(request)), requests.whose(request)
     ties = codes.ties([person_id], now)[person_id] if person_id else rules.Ties((), None)
     if request.kind != "register":
         require(ties.roll == place.path, request_rules.LEFT)
         return
-    require(person_id or not match_people([said])[0], request_rules.BY_PHONE_ALONE)
+    require(person_id or not match_people([details])[0], request_rules.BY_PHONE_ALONE)
     if ties.roll != place.path:
-        resident_rules.known_of(said.national_id, now.astimezone(ZONE).date())
+        resident_rules.known_of(details.national_id, now.astimezone(ZONE).date())
         if person_id:
             resident_actions.require_on_none(person_id, place)
     require(rules.may_help(by, place.path, rules.Ties(ties.roles, place.path)), request_rules.IN_OFFICE)
@@ -108,36 +108,38 @@ def require_confirmable(by: Actor, place: Place, request: PersonRequest, now: da
 def confirm(by: Actor, place: Place, request: PersonRequest, now: datetime) -> None:
     """Confirm a request after checking the person's identity, and apply the registration or correction."""
     require_confirmable(by, place, request, now)
-    typed = requests.typed(request)
+    form_data = requests.typed(request)
     if request.kind == "register":
-        _admit(by, place, request, typed, now)
+        _admit(by, place, request, form_data, now)
     else:
         entry = queries.entry_of(request.person_id or 0)
         require(entry, rules.NO_ENTRY)
         assert entry is not None
-        resident_actions.mend_resident(by, place, entry, _details(typed), now)
+        resident_actions.mend_resident(by, place, entry, _details(form_data), now)
     _decide(by, request, "confirmed", None, now)
 
 
-def _details(typed: Mapping[str, str]) -> Details:
+def _details(form_data: Mapping[str, str]) -> Details:
     """Convert a request's form data to resident details."""
     return Details(
-        typed.get("name", ""),
-        typed.get("national_id", ""),
-        typed.get("phone", ""),
-        typed.get("household", ""),
+        form_data.get("name", ""),
+        form_data.get("national_id", ""),
+        form_data.get("phone", ""),
+        form_data.get("household", ""),
     )
 
 
-def _admit(by: Actor, place: Place, request: PersonRequest, typed: Mapping[str, str], now: datetime) -> None:
+def _admit(
+    by: Actor, place: Place, request: PersonRequest, form_data: Mapping[str, str], now: datetime
+) -> None:
     """Add or update the requester's roll entry, and turn their tracking code into an activation code."""
-    said = _details(typed)
+    details = _details(form_data)
     person_id = requests.whose(request)
     entry = queries.entry_of(person_id) if person_id else None
     if entry is None or entry.place_id != place.id:
-        entry = resident_actions.add_resident(by, place, said, now)
-    elif not requests.is_known(entry.person_id, Newcomer(said.name, said.national_id, said.phone)):
-        resident_actions.mend_resident(by, place, entry, Details(name=said.name, phone=said.phone), now)
+        entry = resident_actions.add_resident(by, place, details, now)
+    elif not requests.is_known(entry.person_id, Newcomer(details.name, details.national_id, details.phone)):
+        resident_actions.mend_resident(by, place, entry, Details(name=details.name, phone=details.phone), now)
     activating.require_help(by, place, [entry.person_id], now)
     assert request.mac is not None
     activating.let_serve(by, place.id, {entry.person_id: request.mac}, now)
@@ -151,10 +153,10 @@ def refuse(by: Actor, place: Place, request: PersonRequest, reason: str, now: da
     require(reason.strip(), request_rules.SAY_WHY)
     _decide(by, request, "refused", reason.strip(), now)
     if request.person_id:
-        said = build_message(
+        message = build_message(
             REFUSED, what=build_message(request_rules.KINDS[request.kind]), reason=reason.strip()
         )
-        people_hooks.notify_people.emit([request.person_id], said, url_for("people.roll_check"), now)
+        people_hooks.notify_people.emit([request.person_id], message, url_for("people.roll_check"), now)
 
 
 def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
@@ -163,8 +165,8 @@ def lapse(by: Actor, request: PersonRequest, now: datetime) -> None:
     require(request.decided_at is None, request_rules.DECIDED)
     _decide(by, request, "lapsed", None, now)
     if request.person_id:
-        said = build_message(LAPSED, what=build_message(request_rules.KINDS[request.kind]))
-        people_hooks.notify_people.emit([request.person_id], said, "/roll", now)
+        message = build_message(LAPSED, what=build_message(request_rules.KINDS[request.kind]))
+        people_hooks.notify_people.emit([request.person_id], message, "/roll", now)
 
 
 def _decide(by: Actor, request: PersonRequest, outcome: str, reason: str | None, now: datetime) -> None:

@@ -28,8 +28,8 @@ from micro_projects.web.form_handling import handle_form
 def person_requests(place: str) -> Any:
     """List the residents' registration and correction requests that await a decision in a community, oldest first."""
     community = _mine(place)
-    waiting = [(one, requests.typed(one)) for one in requests.waiting(community.id)]
-    names = queries.names([one.person_id for one, _ in waiting if one.person_id])
+    waiting = [(pending, requests.typed(pending)) for pending in requests.waiting(community.id)]
+    names = queries.names([pending.person_id for pending, _ in waiting if pending.person_id])
     return render_template(
         "community/people/requests/waiting.html",
         place=community,
@@ -47,36 +47,48 @@ def person_request(place: str, token: str) -> Any:
     return _page(community, requests.request_(token, community.id), RefuseRequest())
 
 
-def _page(place: Place, asked: PersonRequest, form: RefuseRequest, extra: list[str] | None = None) -> str:
+def _page(
+    place: Place, pending_request: PersonRequest, form: RefuseRequest, extra: list[str] | None = None
+) -> str:
     """Render the page for deciding a request, with the error lines `extra`."""
-    typed = requests.typed(asked)
-    person_id = requests.whose(asked)
+    form_data = requests.typed(pending_request)
+    person_id = requests.whose(pending_request)
     entry = queries.entry_of(person_id) if person_id else None
-    cannot = _why_not(place, asked)
-    here = entry if entry and entry.place_id == place.id else None
-    moves_in = "household" in typed and (asked.kind == "household" or here is None) and not cannot
-    home = households.as_kept(place.id, typed["household"], but=here.id if here else 0) if moves_in else None
+    obstacles = _why_not(place, pending_request)
+    local_entry = entry if entry and entry.place_id == place.id else None
+    moves_in = (
+        "household" in form_data
+        and (pending_request.kind == "household" or local_entry is None)
+        and not obstacles
+    )
+    home = (
+        households.as_kept(place.id, form_data["household"], but=local_entry.id if local_entry else 0)
+        if moves_in
+        else None
+    )
     return render_template(
         "community/people/requests/decide.html",
         place=place,
-        asked=asked,
-        typed=typed,
-        what=rules.KINDS[asked.kind],
-        known=requests.standing(here.person_id) if here else None,
-        phone_changed_at=requests.find_recent_phone_change(person_id, asked.asked_at) if person_id else None,
+        asked=pending_request,
+        typed=form_data,
+        what=rules.KINDS[pending_request.kind],
+        known=requests.standing(local_entry.person_id) if local_entry else None,
+        phone_changed_at=requests.find_recent_phone_change(person_id, pending_request.asked_at)
+        if person_id
+        else None,
         home=home,
-        other_grids=households.other_grids(here, home[0]) if here and home and home[1] else [],
+        other_grids=households.other_grids(local_entry, home[0]) if local_entry and home and home[1] else [],
         registered=person_id is not None,
-        cannot=cannot,
+        cannot=obstacles,
         form=form,
-        extra=[] if extra == cannot else extra or [],
+        extra=[] if extra == obstacles else extra or [],
     )
 
 
-def _why_not(place: Place, asked: PersonRequest) -> list[str]:
+def _why_not(place: Place, pending_request: PersonRequest) -> list[str]:
     """Return the reason why the current user cannot confirm the request, as display lines; empty if they can."""
     try:
-        asking.require_confirmable(get_actor(), place, asked, now())
+        asking.require_confirmable(get_actor(), place, pending_request, now())
     except Refused as refused:
         return format_refusal_lines(refused)
     return []

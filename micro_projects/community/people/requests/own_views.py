@@ -44,62 +44,64 @@ def change_phone() -> Any:
     by_password = bool(get_actor().rolls) and not has_id_number(get_actor().id)
     form, by_code = NewPhoneByPassword() if by_password else NewPhone(), "sms" in codes.open_channels()
 
-    def check() -> None:
+    def check_attempt() -> None:
         """Count the attempt, and check the password where it stands in for the ID number."""
         _count("phone")
         if by_password:
             account = db.session.get(Account, get_actor().id)
             require(actions.password_fits(account, form.password.data), rules.WRONG_PASSWORD)
 
-    def change(at: datetime, _counted: None) -> str:
+    def start_phone_change(at: datetime, _counted: None) -> str:
         """Check the ID number, then change the phone number or, if SMS is configured, send a verification code to
         it; return the next page's URL.
         """
         number, phone = form.data.get("national_id", ""), form.phone.data
-        press, before = first_press(at)
+        submission, first_sent_at = first_press(at)
         # the client controls duplicate detection, so always check
         asking.require_own_number(get_actor(), number)
         if not by_code:
-            if before is None:
+            if first_sent_at is None:
                 asking.change_phone(get_actor(), number, phone, at)
             return url_for("people.account", changed="phone")
         secret = queries.vault().index(
-            "phone-code", f"{get_actor().id}|{phone}|{press}|{(before or at).timestamp():.0f}"
+            "phone-code", f"{get_actor().id}|{phone}|{submission}|{(first_sent_at or at).timestamp():.0f}"
         )
         code = f"{int.from_bytes(secret) % 1_000_000:06d}"
-        if before is None:
+        if first_sent_at is None:
             asking.send_phone_code(get_actor(), number, phone, at, code)
-        store_secret(url_for("people.confirm_phone"), [phone, code], before or at)
+        store_secret(url_for("people.confirm_phone"), [phone, code], first_sent_at or at)
         return url_for("people.confirm_phone")
 
-    return handle_form(form, change, partial(_page, form), str, ahead=check, within=begin_write)
+    return handle_form(
+        form, start_phone_change, partial(_page, form), str, ahead=check_attempt, within=begin_write
+    )
 
 
 @bp.route("/account/phone/code", methods=["GET", "POST"])
 @allow("people.change_phone")
 def confirm_phone() -> Any:
     """Check the SMS verification code and store the new phone number."""
-    here, form = url_for("people.confirm_phone"), PhoneCode()
-    sent = read_secret(here, now(), rules.PHONE_CODE_LIFE)
-    if sent is None:
+    page_url, form = url_for("people.confirm_phone"), PhoneCode()
+    phone_and_code = read_secret(page_url, now(), rules.PHONE_CODE_LIFE)
+    if phone_and_code is None:
         return redirect(url_for("people.change_phone"), 303)
 
-    def take(at: datetime, _counted: None) -> str:
+    def save_phone(at: datetime, _counted: None) -> str:
         """Check the typed SMS code and store the new phone number; return the account page's URL."""
-        typed = "".join(one for one in form.code.data or "" if one.isdecimal())
-        require(compare_digest(typed.encode(), sent[1].encode()), rules.WRONG_PHONE_CODE)
-        asking.take_phone(get_actor(), sent[0], at)
-        take_back(here, at)
+        digits = "".join(char for char in form.code.data or "" if char.isdecimal())
+        require(compare_digest(digits.encode(), phone_and_code[1].encode()), rules.WRONG_PHONE_CODE)
+        asking.take_phone(get_actor(), phone_and_code[0], at)
+        take_back(page_url, at)
         return url_for("people.account", changed="phone")
 
     return handle_form(
-        form, take, partial(_page, form), str, ahead=partial(_count, "phone-code"), within=begin_write
+        form, save_phone, partial(_page, form), str, ahead=partial(_count, "phone-code"), within=begin_write
     )
 
 
-def _count(what: str) -> None:
-    """Record the user's attempt at `what`, right or wrong. Raises `Refused` (429) over the rate limit."""
-    key = queries.vault().index("attempt", f"{what}|{get_actor().id}")
+def _count(purpose: str) -> None:
+    """Record the user's attempt at `purpose`, right or wrong. Raises `Refused` (429) over the rate limit."""
+    key = queries.vault().index("attempt", f"{purpose}|{get_actor().id}")
     with begin_attempt() as at:
         minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.PER_NUMBER)
         require(minutes == 0, PHONE_WAIT, minutes=minutes)
@@ -124,15 +126,19 @@ def _asked(form: Form, kind: str) -> Any:
     """Handle a form that requests a change of the user's name or household (`kind`)."""
     entry = require_found(queries.entry_of(get_actor().id), NO_ENTRY)
 
-    def ask(at: datetime) -> None:
+    def file_correction(at: datetime) -> None:
         """File the request to change the name or household. Raises `Refused` if the value is unchanged."""
-        said = form[kind].data
-        now_written = entry.household if kind == "household" else queries.secret(get_actor().id, "name")
-        require(said != now_written, rules.SAME_AS_BEFORE)
-        asking.ask(get_actor(), db.session.get_one(Place, entry.place_id), kind, {kind: said}, at)
+        new_value = form[kind].data
+        current_value = entry.household if kind == "household" else queries.secret(get_actor().id, "name")
+        require(new_value != current_value, rules.SAME_AS_BEFORE)
+        asking.ask(get_actor(), db.session.get_one(Place, entry.place_id), kind, {kind: new_value}, at)
 
     return handle_form(
-        form, ask, partial(_page, form), url_for("people.account", changed="asked"), within=begin_create
+        form,
+        file_correction,
+        partial(_page, form),
+        url_for("people.account", changed="asked"),
+        within=begin_create,
     )
 
 

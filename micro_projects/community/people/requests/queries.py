@@ -136,8 +136,8 @@ def typed(request: PersonRequest) -> dict[str, str]:
     """Return a request's decrypted form data; empty once it is decided."""
     if request.wrapped is None or request.sealed is None:
         return {}
-    found_: dict[str, str] = json.loads(queries.vault().open(request.wrapped, "request", request.sealed))
-    return found_
+    form_data: dict[str, str] = json.loads(queries.vault().open(request.wrapped, "request", request.sealed))
+    return form_data
 
 
 def whose(request: PersonRequest) -> int | None:
@@ -161,11 +161,11 @@ class Standing(NamedTuple):
 
 def standing(person_id: int) -> Standing:
     """Return a person's decrypted name and phone, household, community and login; unknown values are ""."""
-    mine, account = queries.my_entry(person_id), db.session.get(Account, person_id)
+    entry, account = queries.my_entry(person_id), db.session.get(Account, person_id)
     return Standing(
         queries.secret(person_id, "name") or "",
         queries.secret(person_id, "phone") or "",
-        mine.household if mine else "",
-        mine.community if mine else "",
+        entry.household if entry else "",
+        entry.community if entry else "",
         account.login if account else "",
     )

@@ -44,22 +44,22 @@ SAID = "said_who"
 def register() -> Any:
     """Start registration or password recovery: send a code if the details match the roll, else ask for an address."""
     form = WhoIAm()
-    without_id = [not one.needs_id_number for one in places.communities()]
+    without_id = [not community.needs_id_number for community in places.communities()]
     if without_id and all(without_id) and not form.is_submitted():
         return redirect(url_for("people.join"))
     extra, status = [], 422 if form.is_submitted() else 200
     if form.validate_on_submit():
-        said = Newcomer(form.name.data, form.national_id.data, form.phone.data)
+        identity = Newcomer(form.name.data, form.national_id.data, form.phone.data)
         try:
-            count_attempt(said.national_id, request.remote_addr or "")
+            count_attempt(identity.national_id, request.remote_addr or "")
         except Refused as refused:
             extra, status = format_refusal_lines(refused), refused.refusal.status
         else:
             session.clear()
-            known = requests.confirmed_by_roll(said, now())
-            if known is not None and codes.reached_by([known], ["sms"]):
-                return _send_code(known, said)
-            session[SAID] = pending_files.keep(json.dumps(said), "register")
+            person_id = requests.confirmed_by_roll(identity, now())
+            if person_id is not None and codes.reached_by([person_id], ["sms"]):
+                return _send_code(person_id, identity)
+            session[SAID] = pending_files.keep(json.dumps(identity), "register")
             return redirect(url_for("people.register_address"), 303)
     by_sms = "sms" in codes.open_channels()
     page = render_template(
@@ -72,15 +72,15 @@ def register() -> Any:
     return page, status
 
 
-def _send_code(person_id: int, said: Newcomer) -> Any:
+def _send_code(person_id: int, identity: Newcomer) -> Any:
     """Send an activation code, or six digits where SMS goes by template, and redirect to where it is entered."""
     by_template = current_app.extensions["settings"].sms_provider
     with begin_form_write() as at:
-        asking.send_code(asking.VISITOR, person_id, said, at)
+        asking.send_code(asking.VISITOR, person_id, identity, at)
         if by_template:
-            sms_actions.send_code(asking.VISITOR, said.phone, request.remote_addr or "", at, person_id)
+            sms_actions.send_code(asking.VISITOR, identity.phone, request.remote_addr or "", at, person_id)
     if by_template:
-        return sms_views.redirect_to_code(said.phone, person_id)
+        return sms_views.redirect_to_code(identity.phone, person_id)
     return redirect(url_for("people.activate", sent=""), 303)
 
 
@@ -94,10 +94,11 @@ def count_attempt(identity: str, address: str) -> None:
         f"register-number|{identity}": rules.PER_NUMBER,
         "register": rules.ALL_TRIES,
     }
-    keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
+    keys = {queries.vault().index("attempt", key): limit for key, limit in limits.items()}
     with begin_attempt() as at:
         minutes = max(
-            compute_wait_minutes(queries.attempts([key], at - WINDOW), at, most) for key, most in keys.items()
+            compute_wait_minutes(queries.attempts([key], at - WINDOW), at, limit)
+            for key, limit in keys.items()
         )
         require(minutes == 0, rules.TOO_MANY, minutes=minutes)
         actions.record_attempts(keys, at)
@@ -133,32 +134,32 @@ def register_address() -> Any:
         return redirect(_received(code), 303)
 
 
-def _asking(said: Newcomer, code: str) -> Any:
+def _asking(identity: Newcomer, code: str) -> Any:
     """Handle the address form, filing a registration request under the tracking `code`."""
     form = WhereILive()
-    every = places.communities()
+    communities = places.communities()
     form.place.choices = [
-        *([SelectChoice("", _("请选择"))] if len(every) > 1 else []),
-        *(SelectChoice(code, name) for code, name in places.choices(every, get_place_name).items()),
+        *([SelectChoice("", _("请选择"))] if len(communities) > 1 else []),
+        *(SelectChoice(code, name) for code, name in places.choices(communities, get_place_name).items()),
     ]
 
-    def ask(at: datetime) -> str:
+    def file_registration(at: datetime) -> str:
         """File the registration request with the chosen community, and return its tracking code."""
         community = places.community(form.place.data)
-        typed = {**said._asdict(), "household": form.household.data}
-        return asking.ask(asking.VISITOR, community, "register", typed, at, code)
+        form_data = {**identity._asdict(), "household": form.household.data}
+        return asking.ask(asking.VISITOR, community, "register", form_data, at, code)
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the registration's address form, with the error if it was refused."""
-        only = every[0] if len(every) == 1 else None
+        sole_community = communities[0] if len(communities) == 1 else None
         return render_template(
             "community/people/requests/address.html",
             form=form,
-            only=only,
+            only=sole_community,
             extra=format_refusal_lines(refused),
         )
 
-    return handle_form(form, ask, page, _received)
+    return handle_form(form, file_registration, render_page, _received)
 
 
 def _received(code: str) -> str:
@@ -171,17 +172,22 @@ def _received(code: str) -> str:
 
 def store_tracking_code(code: str) -> str:
     """Store a request's tracking code for display and return that page's URL."""
-    asked = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
-    shown = [db.session.get_one(Place, asked.place_id).name, base32.grouped(code, GROUP).replace("-", " ")]
-    return store_secret(url_for("people.registered"), shown, asked.asked_at)
+    person_request = require_found(requests.by_mac(codes.mac(code)), rules.NO_REQUEST)
+    place_and_code = [
+        db.session.get_one(Place, person_request.place_id).name,
+        base32.grouped(code, GROUP).replace("-", " "),
+    ]
+    return store_secret(url_for("people.registered"), place_and_code, person_request.asked_at)
 
 
 @bp.get("/register/asked")
 @allow("people.register")
 def registered() -> Any:
     """Show the tracking code of the request just filed; available for 15 minutes."""
-    found = read_secret(url_for("people.registered"), now())
-    if found is None:
+    place_and_code = read_secret(url_for("people.registered"), now())
+    if place_and_code is None:
         return redirect(url_for("people.register"), 303)
-    page = render_template("community/people/requests/asked.html", place=found[0], code=found[1])
+    page = render_template(
+        "community/people/requests/asked.html", place=place_and_code[0], code=place_and_code[1]
+    )
     return page, {"Cache-Control": "no-store"}

@@ -50,40 +50,45 @@ def may_bring(by: Actor, renewal: Renewal) -> bool:
     """Return whether `by` may remove residents from the rolls of all other communities that a roll import would
     transfer people from.
     """
-    places = {there.place.id: there.place for _line, there in renewal.arrivals}
-    return all(may(by, "people.remove_from_roll", one.id, one.path) for one in places.values())
+    places = {other_entry.place.id: other_entry.place for _line, other_entry in renewal.arrivals}
+    return all(may(by, "people.remove_from_roll", place.id, place.path) for place in places.values())
 
 
 def carry_on(app: Flask) -> int:
     """Run every unclaimed roll import, delete expired pending files, and return the number of imports run."""
-    done = 0
+    count = 0
     with app.app_context():
         db.session.rollback()
         for key in db.session.scalars(select(RollImport.id).where(RollImport.ended_at.is_(None))).all():
-            one = db.session.get_one(RollImport, key)
-            place = db.session.get_one(Place, one.place_id)
-            by = queries.actor(one.person_id, now()) if one.person_id else None
+            roll_import = db.session.get_one(RollImport, key)
+            place = db.session.get_one(Place, roll_import.place_id)
+            by = queries.actor(roll_import.person_id, now()) if roll_import.person_id else None
             chain = Chain(by or CLOCK_ACTOR, place, key)
             if chain.take():
-                done += 1
+                count += 1
                 _one(db.session.get_one(RollImport, key), place, by, chain)
         db.session.rollback()
         with suppress(OSError):  # an unavailable directory is swept later
             pending_files.sweep()
-    return done
+    return count
 
 
-def _one(one: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
+def _one(roll_import: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
     """Run or resume one background roll import.
 
     If its file or confirming user is missing, or it is refused, end it as failed.
     """
-    if not one.file or by is None:
+    if not roll_import.file or by is None:
         return chain.end(ROLL_BROKEN_OFF.code)
-    file, leave, shown, in_force = one.file, one.leave, one.shown, one.in_force
+    file, leave, preview_digest, in_force = (
+        roll_import.file,
+        roll_import.leave,
+        roll_import.shown,
+        roll_import.in_force,
+    )
     try:
         data = pending_files.load_pending_file(file, purpose(place)).encode("latin-1")
-        lines = roll_file.read(place, data, now(), Choices.from_json(one.told)).lines
+        lines = roll_file.read(place, data, now(), Choices.from_json(roll_import.told)).lines
         if in_force is None:
             renewing.renew(
                 by,
@@ -92,7 +97,7 @@ def _one(one: RollImport, place: Place, by: Actor | None, chain: Chain) -> None:
                 renewal_actions.renew_roll,
                 leave=leave,
                 arrivals=partial(may_bring, by),
-                shown=shown,
+                shown=preview_digest,
                 chain=chain,
             )
         else:

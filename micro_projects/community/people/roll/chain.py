@@ -42,8 +42,10 @@ T = TypeVar("T")
 
 def is_large(found: Renewal) -> bool:
     """Return whether a roll import has too many changes (over 1,000) for one transaction."""
-    said = found.comparison
-    return len(said.new) + len(said.gone) + len(said.changed) + len(said.older) > AT_ONCE
+    comparison = found.comparison
+    return (
+        len(comparison.new) + len(comparison.gone) + len(comparison.changed) + len(comparison.older) > AT_ONCE
+    )
 
 
 def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImport:
@@ -52,7 +54,7 @@ def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImpor
     Raises `Refused` if the community already has one running.
     """
     require(under_way(place.id) is None, UNDER_WAY)
-    one = RollImport(
+    roll_import = RollImport(
         code=secrets.token_urlsafe(9),
         place_id=place.id,
         person_id=by.person_id,
@@ -60,9 +62,9 @@ def begin(by: Actor, place: Place, now: datetime, **agreed: object) -> RollImpor
         seen_at=now,
         **agreed,
     )
-    db.session.add(one)
+    db.session.add(roll_import)
     db.session.flush()
-    return one
+    return roll_import
 
 
 def under_way(place_id: int) -> RollImport | None:
@@ -107,49 +109,53 @@ class Chain:
         with begin_write() as now:
             if self.key is None:
                 self.key = begin(self.by, self.place, now, worker=self.worker).id
-            one = db.session.get_one(RollImport, self.key)
-            require(one.worker == self.worker and one.ended_at is None, TAKEN_OVER)
-            one.seen_at = now
-            yield one, now
+            roll_import = db.session.get_one(RollImport, self.key)
+            require(roll_import.worker == self.worker and roll_import.ended_at is None, TAKEN_OVER)
+            roll_import.seen_at = now
+            yield roll_import, now
 
     def take(self) -> bool:
         """Claim the roll import for this process; return False if it has ended or another live process has it."""
         with begin_write() as now:
-            one = db.session.get_one(RollImport, self.key)
-            free = one.ended_at is None and (not one.worker or one.seen_at < now - ALONE)
-            if free:
-                one.worker, one.seen_at = self.worker, now
-        return free
+            roll_import = db.session.get_one(RollImport, self.key)
+            is_claimable = roll_import.ended_at is None and (
+                not roll_import.worker or roll_import.seen_at < now - ALONE
+            )
+            if is_claimable:
+                roll_import.worker, roll_import.seen_at = self.worker, now
+        return is_claimable
 
     def write_ahead(self, found: Renewal, *, leave: bool, arrivals: bool) -> Ready:
         """Insert a large roll import's new residents as inactive entries, in many short transactions, skipping
         those already inserted; return the data for activating them.
         """
-        every = sealing.coming(found, arrivals)
-        with self._act() as (one, _now):
-            if one.first_entry is None:
-                one.first_entry = (db.session.scalar(select(func.max(RollEntry.id))) or 0) + 1
-            one.people = len(every)
-            ahead = Ahead(WAITING + one.code, one.first_entry)
-        there = self._written(ahead)
-        missing = [one for one in every if one.person_id not in there]
-        self._leave_out({*there} - {one.person_id for one in every}, ahead)
-        done, looked_at = len(every) - len(missing), LOT
-        for lot in _lots(missing):
-            ready = [sealing.newcomer(one) for one in lot]
-            done += len(lot)
-            with self._act() as (one, now):
-                renewal_actions.put_on(self.by, self.place.id, ready, now, ahead.mark)
-                one.written = done
-            self.report(done, len(every))
-            if done >= looked_at * 4:
+        incoming = sealing.coming(found, arrivals)
+        with self._act() as (roll_import, _now):
+            if roll_import.first_entry is None:
+                roll_import.first_entry = (db.session.scalar(select(func.max(RollEntry.id))) or 0) + 1
+            roll_import.people = len(incoming)
+            staging = Ahead(WAITING + roll_import.code, roll_import.first_entry)
+        staged_ids = self._written(staging)
+        missing = [resident for resident in incoming if resident.person_id not in staged_ids]
+        self._leave_out({*staged_ids} - {resident.person_id for resident in incoming}, staging)
+        done, analyzed_count = len(incoming) - len(missing), LOT
+        for batch in _lots(missing):
+            encrypted = [sealing.newcomer(resident) for resident in batch]
+            done += len(batch)
+            with self._act() as (roll_import, now):
+                renewal_actions.put_on(self.by, self.place.id, encrypted, now, staging.mark)
+                roll_import.written = done
+            self.report(done, len(incoming))
+            if done >= analyzed_count * 4:
                 bulk.grown(Person, PersonSecret, RollEntry)
-                looked_at = done
-        last = seen.get_last_audit_id()
+                analyzed_count = done
+        last_audit_id = seen.get_last_audit_id()
         if seen.same(found.seen):  # spares the final transaction from scanning every newcomer's audit entry
-            found = replace(found, seen=last)
-        light = [sealing.Newcomer(one.line, "", one.person_id, one.leaves) for one in every]
-        return Ready(found, light, (), leave, ahead)
+            found = replace(found, seen=last_audit_id)
+        stubs = [
+            sealing.Newcomer(resident.line, "", resident.person_id, resident.leaves) for resident in incoming
+        ]
+        return Ready(found, stubs, (), leave, staging)
 
     def _written(self, ahead: Ahead) -> set[int | None]:
         """Return the ids of the people whom this roll import has already inserted as inactive entries."""
@@ -164,9 +170,9 @@ class Chain:
         """Abandon the inactive entries that this roll import inserted for `persons`, who were added to a roll in
         the meantime.
         """
-        for lot in _lots([*persons]):
+        for batch in _lots([*persons]):
             with self._act():
-                waiting = RollEntry.person_id.in_(lot) & (RollEntry.removed_reason == ahead.mark)
+                waiting = RollEntry.person_id.in_(batch) & (RollEntry.removed_reason == ahead.mark)
                 for entry in db.session.scalars(select(RollEntry).where(waiting)):
                     entry.removed_reason = LEFT
 
@@ -175,26 +181,28 @@ class Chain:
 
         Call inside the transaction that activates them; raises `Refused` if another process took over.
         """
-        one = db.session.get_one(RollImport, self.key)
-        require(one.worker == self.worker and one.ended_at is None, TAKEN_OVER)
+        roll_import = db.session.get_one(RollImport, self.key)
+        require(roll_import.worker == self.worker and roll_import.ended_at is None, TAKEN_OVER)
         db.session.flush()
-        one.in_force = seen.get_last_audit_id()
+        roll_import.in_force = seen.get_last_audit_id()
 
     def follow(self, found: Renewal) -> None:
         """Finish a large roll import: apply its changes to existing residents in batches, skipping those edited by
         hand since, and mark it as ended.
         """
         bulk.grown(RollEntry)
-        for lot in _lots(clues.left_behind()):
+        for batch in _lots(clues.left_behind()):
             with self._act():
-                clues.forget(lot)
+                clues.forget(batch)
         since = db.session.get_one(RollImport, self.key).in_force or found.seen
         for changed in _lots([*found.comparison.changed, *found.comparison.older]):
-            mended = sealing.mended(found, changed)
-            with self._act() as (_one, now):
+            corrections = sealing.mended(found, changed)
+            with self._act() as (_import, now):
                 by_hand = seen.mended(since)
-                left = [one for one in mended if one.changed.was.entry_id not in by_hand]
-                renewal_actions.mend(self.by, found.place.id, left, now)
+                remaining = [
+                    correction for correction in corrections if correction.changed.was.entry_id not in by_hand
+                ]
+                renewal_actions.mend(self.by, found.place.id, remaining, now)
                 db.session.flush()
                 since = seen.get_last_audit_id()
         self.end()
@@ -203,11 +211,11 @@ class Chain:
         """Mark the roll import as ended if this process holds it; `why` is the refusal code if it failed."""
         if self.key is not None:
             with begin_write() as now:
-                one = db.session.get_one(RollImport, self.key)
-                if one.worker == self.worker and one.ended_at is None:
-                    one.ended_at, one.why = now, why
+                roll_import = db.session.get_one(RollImport, self.key)
+                if roll_import.worker == self.worker and roll_import.ended_at is None:
+                    roll_import.ended_at, roll_import.why = now, why
 
 
-def _lots(every: Sequence[T]) -> Iterator[Sequence[T]]:
+def _lots(items: Sequence[T]) -> Iterator[Sequence[T]]:
     """Split a sequence into batches of `LOT` items."""
-    return (every[start : start + LOT] for start in range(0, len(every), LOT))
+    return (items[start : start + LOT] for start in range(0, len(items), LOT))

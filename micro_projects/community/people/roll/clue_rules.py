@@ -52,7 +52,9 @@ def plain(typed: str) -> str:
     """Return only the letters and digits, as upper-case half-width, so that ``138-0000 0051`` equals
     ``１３８００００００５１``.
     """
-    return "".join(c for c in normalize("NFKC", standardize_characters(typed)).upper() if is_letter(c))
+    return "".join(
+        char for char in normalize("NFKC", standardize_characters(typed)).upper() if is_letter(char)
+    )
 
 
 def field_of(typed: str) -> tuple[str, str]:
@@ -60,7 +62,7 @@ def field_of(typed: str) -> tuple[str, str]:
     bare = plain(typed)
     if bare[:-1].isdigit() and len(bare) >= 7:
         return ("national_id" if len(bare) >= 15 else "phone"), typed
-    return ("household" if any(c.isdigit() for c in bare) else "name"), typed
+    return ("household" if any(char.isdigit() for char in bare) else "name"), typed
 
 
 def clues(known: Known) -> set[str]:
@@ -68,24 +70,24 @@ def clues(known: Known) -> set[str]:
     household.
     """
     name, phone = plain(known.name), plain(known.phone)
-    found = {f"name:{name}", f"name:{name[:2]}"} if name else set()
-    found |= {f"read:{letters}" for letters in initials(name)}
+    keys = {f"name:{name}", f"name:{name[:2]}"} if name else set()
+    keys |= {f"read:{letters}" for letters in initials(name)}
     if len(known.part) == PART:
-        found.add(f"born:{known.part[:8]}")
+        keys.add(f"born:{known.part[:8]}")
     if known.part:
-        found.add(f"tail:{known.tail}")
+        keys.add(f"tail:{known.tail}")
     if len(phone) >= LEAST:
-        found |= {f"tail:{phone[-4:]}", f"phone:{phone[:7]}"}
-    return found | set(_of_household(known.household))
+        keys |= {f"tail:{phone[-4:]}", f"phone:{phone[:7]}"}
+    return keys | set(_of_household(known.household))
 
 
 def initials(name: str) -> set[str]:
     """Return a Chinese name's pinyin initials (``杨军`` gives ``YJ``), one per reading of the surname; empty for
     other names.
     """
-    if not 1 < len(name) <= 6 or not all(_HAN.match(c) for c in name):
+    if not 1 < len(name) <= 6 or not all(_HAN.match(char) for char in name):
         return set()
-    rest = "".join(_first_letters(c)[0] for c in name[1:])
+    rest = "".join(_first_letters(char)[0] for char in name[1:])
     return {letter + rest for letter in _first_letters(name[0])}
 
 
@@ -95,7 +97,9 @@ def _first_letters(character: str) -> tuple[str, ...]:
     from pypinyin import Style, pinyin  # imported lazily to keep startup fast
 
     readings = pinyin(character, style=Style.NORMAL, heteronym=True, errors="ignore")
-    return tuple(dict.fromkeys(one[:1].upper() for one in (readings[0] if readings else ()))) or ("?",)
+    return tuple(dict.fromkeys(reading[:1].upper() for reading in (readings[0] if readings else ()))) or (
+        "?",
+    )
 
 
 def _of_household(household: str) -> list[str]:
@@ -120,50 +124,55 @@ class Way:
     """One interpretation of a search word: clues that must all match, and a test on the decrypted details."""
 
     clues: tuple[str, ...]
-    fits: Callable[[Known], bool] = lambda known: True
+    fits: Callable[[Known], bool] = lambda details: True
 
 
 def ways(word: str) -> list[Way]:
     """Return the ways to read one word of a roll search (name, initials, digits of a number, household), each with
     its search keys; empty if it is too short.
     """
-    typed = plain(word)
-    found = list(_as_digits(typed)) if typed[:-1].isdigit() and typed[-1] in "0123456789X" else []
-    if any(c.isdigit() for c in typed):
-        found += _as_household(word)
-    elif len(typed) >= 2:
-        found.append(Way((f"name:{typed}",)))
-        if len(typed) > 2:
-            found.append(Way((f"name:{typed[:2]}",), lambda known: plain(known.name).startswith(typed)))
-        if typed.isascii():
-            found.append(Way((f"read:{typed}",)))
-    return found
+    normalized = plain(word)
+    interpretations = (
+        list(_as_digits(normalized)) if normalized[:-1].isdigit() and normalized[-1] in "0123456789X" else []
+    )
+    if any(char.isdigit() for char in normalized):
+        interpretations += _as_household(word)
+    elif len(normalized) >= 2:
+        interpretations.append(Way((f"name:{normalized}",)))
+        if len(normalized) > 2:
+            interpretations.append(
+                Way((f"name:{normalized[:2]}",), lambda details: plain(details.name).startswith(normalized))
+            )
+        if normalized.isascii():
+            interpretations.append(Way((f"read:{normalized}",)))
+    return interpretations
 
 
-def _as_digits(typed: str) -> Iterable[Way]:
+def _as_digits(digits: str) -> Iterable[Way]:
     """Yield the interpretations of digits as part of an ID number, phone number or birth date."""
-    if len(typed) < LEAST:
+    if len(digits) < LEAST:
         return
     yield Way(
-        (f"tail:{typed[-4:]}",),
-        lambda known: known.part.endswith(typed[-PART:]) or plain(known.phone).endswith(typed),
+        (f"tail:{digits[-4:]}",),
+        lambda details: details.part.endswith(digits[-PART:]) or plain(details.phone).endswith(digits),
     )
-    if 7 <= len(typed) <= 11:
-        yield Way((f"phone:{typed[:7]}",), lambda known: plain(known.phone).startswith(typed))
-    if len(typed) == 8:
-        yield Way((f"born:{typed}",))
-    if 14 <= len(typed) <= 18:
-        yield Way((f"born:{typed[6:14]}",), lambda known: known.tail.startswith(typed[14:]))
+    if 7 <= len(digits) <= 11:
+        yield Way((f"phone:{digits[:7]}",), lambda details: plain(details.phone).startswith(digits))
+    if len(digits) == 8:
+        yield Way((f"born:{digits}",))
+    if 14 <= len(digits) <= 18:
+        yield Way((f"born:{digits[6:14]}",), lambda details: details.tail.startswith(digits[14:]))
 
 
-def _as_household(typed: str) -> list[Way]:
+def _as_household(word: str) -> list[Way]:
     """Return the interpretations of a word as a building, room or full household number."""
-    numbers = _numbers(typed)
+    numbers = _numbers(word)
     if len(numbers) == 1:
         return [Way((f"room:{numbers[0]}",)), Way((f"house:{numbers[0]}",))]
     return [
         Way(
-            (f"house:{numbers[0]}", f"room:{numbers[-1]}"), lambda known: _numbers(known.household) == numbers
+            (f"house:{numbers[0]}", f"room:{numbers[-1]}"),
+            lambda details: _numbers(details.household) == numbers,
         ),
-        Way((f"house:{numbers[0]}",), lambda known: plain(known.household).startswith(plain(typed))),
+        Way((f"house:{numbers[0]}",), lambda details: plain(details.household).startswith(plain(word))),
     ]

@@ -37,13 +37,13 @@ def opened(person_ids: Sequence[int]) -> dict[int, dict[str, str]]:
 
     Display only their last digits.
     """
-    opener, found = (
+    opener, by_person = (
         cache(queries.vault().opener),
         {person: dict.fromkeys(OPENED, "") for person in person_ids},
     )
     for person, kind, sealed, wrapped in sealed_fields(person_ids, OPENED):
-        found[person][kind] = opener(wrapped)(kind, sealed)
-    return found
+        by_person[person][kind] = opener(wrapped)(kind, sealed)
+    return by_person
 
 
 def known(entry: RollEntry, secrets: Mapping[str, str]) -> Known:
@@ -66,9 +66,9 @@ def prepare(entries: Sequence[RollEntry]) -> Prepared:
     since = seen.get_last_audit_id()
     secrets = opened([entry.person_id for entry in entries])
     rows = [
-        (entry.place_id, one, entry.id)
+        (entry.place_id, key_hash, entry.id)
         for entry in entries
-        for one in marks(entry.place_id, known(entry, secrets[entry.person_id]))
+        for key_hash in marks(entry.place_id, known(entry, secrets[entry.person_id]))
     ]
     return Prepared([entry.id for entry in entries], sorted(rows), since)
 
@@ -94,15 +94,15 @@ def leading_to(place_id: int, clues: Iterable[str], most: int) -> dict[str, set[
     query = select(RollClue.mark, RollClue.entry_id).where(
         RollClue.place_id == place_id, RollClue.mark.in_(by_mark)
     )
-    found: dict[str, set[int]] = {clue: set() for clue in by_mark.values()}
-    for one, entry_id in db.session.execute(query.limit(most)):
-        found[by_mark[one]].add(entry_id)
-    return found
+    ids_by_key: dict[str, set[int]] = {clue: set() for clue in by_mark.values()}
+    for key_hash, entry_id in db.session.execute(query.limit(most)):
+        ids_by_key[by_mark[key_hash]].add(entry_id)
+    return ids_by_key
 
 
 def left_behind() -> Sequence[int]:
     """Return the ids of removed roll entries that still have search indexes, as they briefly do during a large
     import.
     """
-    left = select(RollEntry.id).where(RollEntry.removed_at.is_not(None), RollEntry.has_clues.is_(True))
-    return db.session.scalars(left.where(exists().where(RollClue.entry_id == RollEntry.id))).all()
+    removed = select(RollEntry.id).where(RollEntry.removed_at.is_not(None), RollEntry.has_clues.is_(True))
+    return db.session.scalars(removed.where(exists().where(RollClue.entry_id == RollEntry.id))).all()

@@ -84,8 +84,8 @@ class Renewal:
         """Return a warning for each new line of the imported roll that was matched to an existing person only by
         name and phone.
         """
-        lines = (one.line for one in self.comparison.new if one.number in self.numberless)
-        return [Note(BY_PHONE, {"line": one.line, "name": one.name}) for one in lines]
+        lines = (imported.line for imported in self.comparison.new if imported.number in self.numberless)
+        return [Note(BY_PHONE, {"line": line.line, "name": line.name}) for line in lines]
 
     def doubts(self) -> list[Note]:
         """Return warnings about households that may be wrongly merged or split."""
@@ -94,16 +94,16 @@ class Renewal:
     @property
     def arrivals(self) -> list[tuple[Brought, There]]:
         """Return the newcomers who are still on another community's roll, with their entries there."""
-        told = ((one, self.persons.get(one.number or b"", 0)) for one in self.comparison.new)
-        return [(one, self.elsewhere[person]) for one, person in told if person in self.elsewhere]
+        pairs = ((imported, self.persons.get(imported.number or b"", 0)) for imported in self.comparison.new)
+        return [(imported, self.elsewhere[person]) for imported, person in pairs if person in self.elsewhere]
 
     def digest(self) -> str:
         """Return a hash of the changes, to ensure that the confirmed import is the one that was previewed."""
-        found = self.comparison
+        comparison = self.comparison
         parts = (
-            [one.line.line for one in found.new],
-            sorted(one.entry_id for one in found.gone),
-            sorted((one.was.entry_id, sorted(one.what)) for one in found.changed),
+            [imported.line.line for imported in comparison.new],
+            sorted(resident.entry_id for resident in comparison.gone),
+            sorted((change.was.entry_id, sorted(change.what)) for change in comparison.changed),
             sorted(self.elsewhere),
         )
         return hashlib.sha256(repr(parts).encode()).hexdigest()[:32]
@@ -121,7 +121,7 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
         grids = {grid.id: grid.name for grid in places.grids(place.id)}
         lines = [*household_rules.with_grids(lines, on_roll, grids)]
     lines, respelt = household_rules.as_on_roll(lines, on_roll)
-    brought = [
+    imported_lines = [
         Brought(
             line,
             vault.index("national_id", line.national_id) if line.national_id else None,
@@ -129,89 +129,107 @@ def renewal(place: Place, lines: Sequence[RollLine], by: Actor = CLOCK_ACTOR) ->
         )
         for line in lines
     ]
-    found = compare(brought, on_roll)
-    persons = known([one.number for one in found.new if one.number])
-    numberless = _numberless(found, persons, on_roll)
+    comparison = compare(imported_lines, on_roll)
+    persons = known([imported.number for imported in comparison.new if imported.number])
+    numberless = _numberless(comparison, persons, on_roll)
     persons |= numberless
-    stay_so = in_office_beyond(by, place.path, [*numberless.values()], now()) if by.person_id else set()
-    outdated = {one: _without_phone(one) for one in _outdated(found, persons)}
-    in_office = _in_office(by, place, found, persons) if by.person_id else {}
-    in_office = {one: read for one, read in in_office.items() if read.line != outdated.get(one, one).line}
-    if without := outdated | in_office:
-        found = compare([without.get(one, one) for one in brought], on_roll)
-    found.faults.extend(_numbers_of_others(found))
-    there = _elsewhere(list(persons.values()))
-    coming = [person for person in persons.values() if person not in stay_so]
-    keys = _keys([*coming, *(one.was.person_id for one in (*found.changed, *found.older))])
-    passed = len(without) - len(in_office), len(in_office) + len(stay_so)
-    return Renewal(place, found, persons, there, since, keys, *passed, lines, respelt, numberless)
+    protected_ids = in_office_beyond(by, place.path, [*numberless.values()], now()) if by.person_id else set()
+    outdated = {imported: _without_phone(imported) for imported in _outdated(comparison, persons)}
+    in_office = _in_office(by, place, comparison, persons) if by.person_id else {}
+    in_office = {
+        imported: replacement
+        for imported, replacement in in_office.items()
+        if replacement.line != outdated.get(imported, imported).line
+    }
+    if replacements := outdated | in_office:
+        comparison = compare([replacements.get(imported, imported) for imported in imported_lines], on_roll)
+    comparison.faults.extend(_numbers_of_others(comparison))
+    other_entries = _elsewhere(list(persons.values()))
+    incoming_ids = [person for person in persons.values() if person not in protected_ids]
+    keys = _keys(
+        [*incoming_ids, *(change.was.person_id for change in (*comparison.changed, *comparison.older))]
+    )
+    skipped_counts = len(replacements) - len(in_office), len(in_office) + len(protected_ids)
+    return Renewal(
+        place, comparison, persons, other_entries, since, keys, *skipped_counts, lines, respelt, numberless
+    )
 
 
 def _numberless(
-    found: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[Standing]
+    comparison: Comparison, persons: Mapping[bytes, int], on_roll: Sequence[Standing]
 ) -> dict[bytes, int]:
     """Return person ids, by the file's ID number hash, for new lines of an imported roll that uniquely match
     someone by name and phone.
     """
-    fitting = by_phone([None if one.number in persons else one.line for one in found.new])
-    meant = Counter([*fitting, *(one.person_id for one in on_roll)])
+    matches = by_phone([None if imported.number in persons else imported.line for imported in comparison.new])
+    match_counts = Counter([*matches, *(resident.person_id for resident in on_roll)])
     return {
-        one.number: person
-        for one, person in zip(found.new, fitting, strict=True)
-        if one.number and person and meant[person] == 1
+        imported.number: person
+        for imported, person in zip(comparison.new, matches, strict=True)
+        if imported.number and person and match_counts[person] == 1
     }
 
 
-def _numbers_of_others(found: Comparison) -> list[Fault]:
+def _numbers_of_others(comparison: Comparison) -> list[Fault]:
     """Return a fault for each line that would give a resident another person's ID number."""
-    lines = {one.now.number: one.now.line.line for one in found.of(NUMBER) if one.now.number}
-    return [Fault(line, NUMBER_OF_ANOTHER) for line in sorted(lines[one] for one in known([*lines]))]
+    lines = {change.now.number: change.now.line.line for change in comparison.of(NUMBER) if change.now.number}
+    return [Fault(line, NUMBER_OF_ANOTHER) for line in sorted(lines[number] for number in known([*lines]))]
 
 
-def _without_phone(one: Brought) -> Brought:
+def _without_phone(imported: Brought) -> Brought:
     """Return a copy of the line without its phone number."""
-    return Brought(replace(one.line, phone=""), one.number, None)
+    return Brought(replace(imported.line, phone=""), imported.number, None)
 
 
 def _in_office(
-    by: Actor, place: Place, found: Comparison, persons: Mapping[bytes, int]
+    by: Actor, place: Place, comparison: Comparison, persons: Mapping[bytes, int]
 ) -> dict[Brought, Brought]:
     """Map each line of an imported roll that would change the ID or phone number of a role holder beyond the
     authority of `by` to a version without that change.
     """
-    stay = {one.was.person_id: one for one in found.changed if one.what & {NUMBER, PHONE}}
-    come = {
-        persons[one.number]: one for one in found.new if one.phone and one.number and one.number in persons
+    changes = {change.was.person_id: change for change in comparison.changed if change.what & {NUMBER, PHONE}}
+    arrivals = {
+        persons[imported.number]: imported
+        for imported in comparison.new
+        if imported.phone and imported.number and imported.number in persons
     }
-    beyond, instead = in_office_beyond(by, place.path, [*stay, *come], now()), {}
-    for person in beyond & stay.keys():
-        one = stay[person]
-        line = replace(one.now.line, phone="")
-        if NUMBER in one.what:  # also drop the values derived from the number
+    protected_ids, replacements = in_office_beyond(by, place.path, [*changes, *arrivals], now()), {}
+    for person in protected_ids & changes.keys():
+        change = changes[person]
+        line = replace(change.now.line, phone="")
+        if NUMBER in change.what:  # also drop the values derived from the number
             line = replace(line, national_id="", age_band=None, sex=None)
-        instead[one.now] = Brought(line, one.was.number, None if one.was.number else one.was.phone)
-    for person in beyond & come.keys():
-        if not phone_forms(queries.secret(person, "phone") or "") & phone_forms(come[person].line.phone):
-            instead[come[person]] = _without_phone(come[person])
-    return instead
+        replacements[change.now] = Brought(
+            line, change.was.number, None if change.was.number else change.was.phone
+        )
+    for person in protected_ids & arrivals.keys():
+        if not phone_forms(queries.secret(person, "phone") or "") & phone_forms(arrivals[person].line.phone):
+            replacements[arrivals[person]] = _without_phone(arrivals[person])
+    return replacements
 
 
-def _outdated(found: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:
+def _outdated(comparison: Comparison, persons: Mapping[bytes, int]) -> list[Brought]:
     """Return the lines that would restore a phone number that its owner or staff have replaced."""
-    lines = {one.was.person_id: one.now for one in found.of(PHONE)}
-    lines |= {persons[one.number]: one for one in found.new if one.number and one.number in persons}
-    ids, back = list(lines), []
+    lines = {change.was.person_id: change.now for change in comparison.of(PHONE)}
+    lines |= {
+        persons[imported.number]: imported
+        for imported in comparison.new
+        if imported.number and imported.number in persons
+    }
+    ids, outdated = list(lines), []
     for start in range(0, len(ids), 500):
         query = select(PersonSecret.person_id, PersonSecret.blind_index).where(
             PersonSecret.person_id.in_(ids[start : start + 500]), PersonSecret.kind.startswith(FORMER_PHONE)
         )
-        back += [lines[person] for person, index in db.session.execute(query) if index == lines[person].phone]
-    return back
+        outdated += [
+            lines[person] for person, index in db.session.execute(query) if index == lines[person].phone
+        ]
+    return outdated
 
 
 def standing(place_id: int) -> list[Standing]:
     """Return everyone on a community's roll in the form used for comparison, in two queries."""
-    clear, hashed = _secrets_of(place_id)
+    decrypted, hashed = _secrets_of(place_id)
     query = select(
         RollEntry.id,
         RollEntry.person_id,
@@ -220,24 +238,24 @@ def standing(place_id: int) -> list[Standing]:
         RollEntry.age_band,
         RollEntry.sex,
     ).where(RollEntry.place_id == place_id, RollEntry.removed_at.is_(None))
-    found = []
+    residents = []
     for entry_id, person_id, household, grid_id, age_band, sex in db.session.execute(query):
-        known, hashes = clear.get(person_id, {}), hashed.get(person_id, {})
-        found.append(
+        details, hashes = decrypted.get(person_id, {}), hashed.get(person_id, {})
+        residents.append(
             Standing(
                 entry_id,
                 person_id,
-                known.get("name", ""),
+                details.get("name", ""),
                 hashes.get("national_id"),
                 hashes.get("phone"),
-                known.get("national_id", ""),
+                details.get("national_id", ""),
                 household,
                 grid_id,
                 age_band,
                 sex,
             )
         )
-    return found
+    return residents
 
 
 def _secrets_of(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dict[str, bytes]]]:
@@ -261,48 +279,48 @@ def _secrets_of(place_id: int) -> tuple[dict[int, dict[str, str]], dict[int, dic
         )
     )
     vault = queries.vault()
-    clear: dict[int, dict[str, str]] = defaultdict(dict)
+    decrypted: dict[int, dict[str, str]] = defaultdict(dict)
     hashed: dict[int, dict[str, bytes]] = defaultdict(dict)
     for person, kind, sealed, index, wrapped in db.session.execute(query):
         if index is not None:
             hashed[person][kind] = index
         if kind != "phone" and sealed is not None and wrapped is not None:
-            clear[person][kind] = vault.open(wrapped, kind, sealed)
-    return clear, hashed
+            decrypted[person][kind] = vault.open(wrapped, kind, sealed)
+    return decrypted, hashed
 
 
 def known(numbers: Sequence[bytes]) -> dict[bytes, int]:
     """Return person ids by ID number hash, omitting unknown numbers."""
-    found: dict[bytes, int] = {}
+    person_ids: dict[bytes, int] = {}
     for start in range(0, len(numbers), 500):
         query = select(PersonSecret.blind_index, PersonSecret.person_id).where(
             PersonSecret.kind == "national_id", PersonSecret.blind_index.in_(numbers[start : start + 500])
         )
-        found |= {index: person for index, person in db.session.execute(query) if index}
-    return found
+        person_ids |= {index: person for index, person in db.session.execute(query) if index}
+    return person_ids
 
 
 def _elsewhere(persons: Sequence[int]) -> dict[int, There]:
     """Return the current roll entry and community of each of these people, by person id."""
-    found: dict[int, There] = {}
+    entries: dict[int, There] = {}
     for start in range(0, len(persons), 500):
         query = (
             select(RollEntry.person_id, RollEntry.id, Place)
             .join(Place, Place.id == RollEntry.place_id)
             .where(RollEntry.person_id.in_(persons[start : start + 500]), RollEntry.removed_at.is_(None))
         )
-        found |= {row[0]: There(row[1], row[2]) for row in db.session.execute(query)}
-    return found
+        entries |= {row[0]: There(row[1], row[2]) for row in db.session.execute(query)}
+    return entries
 
 
 def _keys(persons: Sequence[int]) -> dict[int, Key]:
     """Return the data key and public name by person id, omitting erased people."""
-    found: dict[int, Key] = {}
+    keys: dict[int, Key] = {}
     for start in range(0, len(persons), 500):
         query = (
             select(PersonKey.person_id, PersonKey.wrapped, Person.public_name)
             .join(Person, Person.id == PersonKey.person_id)
             .where(PersonKey.person_id.in_(persons[start : start + 500]))
         )
-        found |= {row[0]: Key(row[1], row[2]) for row in db.session.execute(query) if row[1]}
-    return found
+        keys |= {row[0]: Key(row[1], row[2]) for row in db.session.execute(query) if row[1]}
+    return keys

@@ -75,130 +75,144 @@ class Comparison:
         """Return the residents whose name, ID number or phone differs in the imported roll, leaving out those who
         only moved.
         """
-        return [one for one in self.changed if one.what != {MOVED}]
+        return [change for change in self.changed if change.what != {MOVED}]
 
     def of(self, what: str) -> list[Changed]:
         """Return the residents whose change in the imported roll includes `what` (`NAME`, `NUMBER`, `PHONE` or
         `MOVED`).
         """
-        return [one for one in self.changed if what in one.what]
+        return [change for change in self.changed if what in change.what]
 
 
 def compare(brought: Sequence[Brought], standing: Sequence[Standing]) -> Comparison:
     """Match the file's lines to the current residents and classify the differences."""
-    pairs, new, left = _by_number(brought, standing)
+    pairs, new, unmatched = _by_number(brought, standing)
     for fits in (_is_same, _may_be_same):
-        again, new, left = _by_name(new, left, fits)
-        pairs += again
-    found = Comparison([], left, [], [], 0, [])
-    for one in new:
-        if one.number is None:
-            found.faults.append(Fault(one.line.line, NO_NUMBER))
+        name_pairs, new, unmatched = _by_name(new, unmatched, fits)
+        pairs += name_pairs
+    comparison = Comparison([], unmatched, [], [], 0, [])
+    for newcomer in new:
+        if newcomer.number is None:
+            comparison.faults.append(Fault(newcomer.line.line, NO_NUMBER))
         else:
-            found.new.append(one)
-    same = 0
-    for was, now in pairs:
-        what = _what_changed(was, now)
-        if what:
-            found.changed.append(Changed(was, now, what))
-        elif _grew(was, now):
-            found.older.append(Changed(was, now, what))
+            comparison.new.append(newcomer)
+    unchanged_count = 0
+    for resident, imported in pairs:
+        changed_fields = _what_changed(resident, imported)
+        if changed_fields:
+            comparison.changed.append(Changed(resident, imported, changed_fields))
+        elif _grew(resident, imported):
+            comparison.older.append(Changed(resident, imported, changed_fields))
         else:
-            same += 1
-    return replace(found, same=same)
+            unchanged_count += 1
+    return replace(comparison, same=unchanged_count)
 
 
 _Pairs = list[tuple[Standing, Brought]]
 
 
 def _by_number(
-    brought: Sequence[Brought], standing: Sequence[Standing]
+    imported_lines: Sequence[Brought], residents: Sequence[Standing]
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
     """Pair imported lines and current residents by ID number; return (pairs, unmatched lines, unmatched residents)."""
-    there = {one.number: one for one in standing if one.number}
-    pairs = [(there[one.number], one) for one in brought if one.number in there]
-    met = {was.entry_id for was, _ in pairs}
-    new = [one for one in brought if one.number not in there]
-    return pairs, new, [one for one in standing if one.entry_id not in met]
+    by_number = {resident.number: resident for resident in residents if resident.number}
+    pairs = [
+        (by_number[imported.number], imported) for imported in imported_lines if imported.number in by_number
+    ]
+    matched_ids = {resident.entry_id for resident, _ in pairs}
+    new = [imported for imported in imported_lines if imported.number not in by_number]
+    return pairs, new, [resident for resident in residents if resident.entry_id not in matched_ids]
 
 
 def _by_name(
-    new: Sequence[Brought], left: Sequence[Standing], fits: Callable[[Standing, Brought], bool]
+    imported_lines: Sequence[Brought],
+    residents: Sequence[Standing],
+    fits: Callable[[Standing, Brought], bool],
 ) -> tuple[_Pairs, list[Brought], list[Standing]]:
     """Pair imported lines with residents of the same name where `fits` gives a unique match; return (pairs,
     unmatched lines, unmatched residents).
     """
-    if not left:
-        return [], [*new], []
-    named = defaultdict(list)
-    for was in left:
-        named[plain(was.name)].append(was)
-    meant: Mapping[int, list[Standing]] = {
-        n: [was for was in named[plain(one.line.name)] if fits(was, one)] for n, one in enumerate(new)
+    if not residents:
+        return [], [*imported_lines], []
+    by_name = defaultdict(list)
+    for resident in residents:
+        by_name[plain(resident.name)].append(resident)
+    candidates: Mapping[int, list[Standing]] = {
+        index: [resident for resident in by_name[plain(imported.line.name)] if fits(resident, imported)]
+        for index, imported in enumerate(imported_lines)
     }
-    wanted = Counter(was.entry_id for fitting in meant.values() for was in fitting)
-    sure = {n: fit[0] for n, fit in meant.items() if len(fit) == 1 and wanted[fit[0].entry_id] == 1}
-    met = {was.entry_id for was in sure.values()}
+    match_counts = Counter(resident.entry_id for fitting in candidates.values() for resident in fitting)
+    unique_matches = {
+        index: fit[0]
+        for index, fit in candidates.items()
+        if len(fit) == 1 and match_counts[fit[0].entry_id] == 1
+    }
+    matched_ids = {resident.entry_id for resident in unique_matches.values()}
     return (
-        [(was, new[n]) for n, was in sure.items()],
-        [one for n, one in enumerate(new) if n not in sure],
-        [was for was in left if was.entry_id not in met],
+        [(resident, imported_lines[index]) for index, resident in unique_matches.items()],
+        [imported for index, imported in enumerate(imported_lines) if index not in unique_matches],
+        [resident for resident in residents if resident.entry_id not in matched_ids],
     )
 
 
-def _is_same(was: Standing, now: Brought) -> bool:
+def _is_same(resident: Standing, now: Brought) -> bool:
     """Return whether a resident and a line with the same name are one person whose ID number was missing or
     miscopied.
     """
     part = part_of(now.line.national_id) if now.number else ""
-    dated = len(was.part) == PART == len(part)
-    same_phone = bool(was.phone) and was.phone == now.phone
-    if dated and was.part[:8] == part[:8] and same_phone:
+    dated = len(resident.part) == PART == len(part)
+    same_phone = bool(resident.phone) and resident.phone == now.phone
+    if dated and resident.part[:8] == part[:8] and same_phone:
         return True
-    if is_none(was.household) and (now.number or now.phone) and not (dated or same_phone):
+    if is_none(resident.household) and (now.number or now.phone) and not (dated or same_phone):
         return False  # a name alone must not change an account's ID or phone number
-    return plain(was.household) == plain(now.line.household) and may_be_one(was.part, part)
+    return plain(resident.household) == plain(now.line.household) and may_be_one(resident.part, part)
 
 
 def may_be_one(part: str, other: str) -> bool:
     """Return whether two partial ID numbers could be one person's, allowing for `MISTYPED` copying errors."""
     dated = len(part) == PART == len(other)
-    return not dated or sum(a != b for a, b in zip(part, other, strict=True)) <= MISTYPED
+    return (
+        not dated
+        or sum(digit != other_digit for digit, other_digit in zip(part, other, strict=True)) <= MISTYPED
+    )
 
 
-def _may_be_same(was: Standing, now: Brought) -> bool:
+def _may_be_same(resident: Standing, now: Brought) -> bool:
     """Return whether a resident without an ID number matches the line, also by phone alone; tried last, as families
     share one.
     """
-    return was.number is None and (_is_same(was, now) or (bool(was.phone) and was.phone == now.phone))
+    return resident.number is None and (
+        _is_same(resident, now) or (bool(resident.phone) and resident.phone == now.phone)
+    )
 
 
-def _what_changed(was: Standing, now: Brought) -> frozenset[str]:
+def _what_changed(resident: Standing, imported: Brought) -> frozenset[str]:
     """Return which of `NAME`, `NUMBER`, `PHONE` and `MOVED` differ between a resident and their line."""
-    line = now.line
+    line = imported.line
     return frozenset(
         _true(
-            (NAME, plain(was.name) != plain(line.name)),
-            (NUMBER, now.number is not None and was.number != now.number),
-            (PHONE, now.phone is not None and was.phone != now.phone),
-            (MOVED, was.household != line.household or line.grid_id not in (None, was.grid_id)),
+            (NAME, plain(resident.name) != plain(line.name)),
+            (NUMBER, imported.number is not None and resident.number != imported.number),
+            (PHONE, imported.phone is not None and resident.phone != imported.phone),
+            (MOVED, resident.household != line.household or line.grid_id not in (None, resident.grid_id)),
         )
     )
 
 
-def _true(*told: tuple[str, bool]) -> Iterable[str]:
+def _true(*pairs: tuple[str, bool]) -> Iterable[str]:
     """Yield the labels whose condition is true."""
-    return (what for what, is_so in told if is_so)
+    return (label for label, condition in pairs if condition)
 
 
-def _grew(was: Standing, now: Brought) -> bool:
+def _grew(resident: Standing, imported: Brought) -> bool:
     """Return whether an imported line gives a resident another age band, sex or partial ID number than the stored
     one.
     """
-    line = now.line
-    known = part_of(line.national_id) if now.number else ""
+    line = imported.line
+    partial_id = part_of(line.national_id) if imported.number else ""
     return (
-        line.age_band not in (None, was.age_band)
-        or line.sex not in (None, was.sex)
-        or (bool(known) and known != was.part)
+        line.age_band not in (None, resident.age_band)
+        or line.sex not in (None, resident.sex)
+        or (bool(partial_id) and partial_id != resident.part)
     )

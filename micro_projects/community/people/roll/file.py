@@ -54,18 +54,22 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
     Raises `Refused` if it is unreadable.
     """
     table = read_table(tables.read_workbook(data), told)
-    known = places.grids(place.id)
-    grids, notes = _match_grids(place, known, [row.cells.get("grid", "") for row in table.rows])
+    community_grids = places.grids(place.id)
+    grids, notes = _match_grids(place, community_grids, [row.cells.get("grid", "") for row in table.rows])
     table = replace(table, notes=[*table.notes, *notes])
     lines, faults = roll_rules.read(table.rows, grids, now.astimezone(ZONE).date())
     if _is_door(table.written["household"]):
         lines = list(household_rules.with_buildings(lines))
-        first = zip(table.rows[:FIRST], lines, strict=False)
+        preview_pairs = zip(table.rows[:FIRST], lines, strict=False)
         table = replace(
-            table, rows=[Row(r.line, {**r.cells, "household": one.household}) for r, one in first]
+            table,
+            rows=[
+                Row(preview_row.line, {**preview_row.cells, "household": roll_line.household})
+                for preview_row, roll_line in preview_pairs
+            ],
         )
     children = {fault.line for fault in faults if fault.why == roll_rules.UNDER_AGE}
-    names = [grid.name for grid in known]
+    names = [grid.name for grid in community_grids]
     faults = [
         replace(fault, options=names) if fault.key == "grid" else fault
         for fault in sorted((*table.faults, *faults), key=lambda fault: fault.line)
@@ -77,7 +81,7 @@ def read(place: Place, data: bytes, now: datetime, told: Mapping[str, str] | Non
 
 def list_unread_rolls(data: bytes, layouts: Sequence[tables.Layout]) -> list[str]:
     """Return the names of the sheets that were not read although they contain ID numbers."""
-    unread = {one.sheet for one in layouts if not one.kind}
+    unread = {layout.sheet for layout in layouts if not layout.kind}
     sheets = next(iter(tables.read_workbook(data).ways())) if unread else ()
     return [
         sheet.name
@@ -96,21 +100,25 @@ def _is_door(heading: str) -> bool:
 def read_table(book: tables.Workbook, told: Mapping[str, str] | None) -> tables.Read:
     """Read the roll table with its address columns, or without them if only they cause errors."""
     try:
-        whole = tables.read(book, WITH_HOME, told)
+        with_address = tables.read(book, WITH_HOME, told)
     except Refused as refused:
         try:
             return tables.read(book, ROLL, told)
         except Refused:
             raise refused from None
-    beside = [heading for key, heading in whole.written.items() if key in HOME]
-    if beside and whole.faults and not (without := tables.read(book, ROLL, told)).faults:
-        return without
-    notes = [tables.Note(BESIDE, {"heading": "、".join(beside)})] if beside else []
-    return replace(whole, notes=[*whole.notes, *notes])
+    address_headings = [heading for key, heading in with_address.written.items() if key in HOME]
+    if (
+        address_headings
+        and with_address.faults
+        and not (without_address := tables.read(book, ROLL, told)).faults
+    ):
+        return without_address
+    notes = [tables.Note(BESIDE, {"heading": "、".join(address_headings)})] if address_headings else []
+    return replace(with_address, notes=[*with_address.notes, *notes])
 
 
 def _match_grids(
-    place: Place, grids: Sequence[Place], written: Sequence[str]
+    place: Place, grids: Sequence[Place], spellings: Sequence[str]
 ) -> tuple[dict[str, int], list[tables.Note]]:
     """Return the grid id for each spelling that fits exactly one grid, and a note for each inexact one."""
     exact = {_folded(key): grid for grid in grids for key in (grid.code, grid.name)}
@@ -118,13 +126,13 @@ def _match_grids(
     for grid in grids:
         short.setdefault(shorten_grid(_folded(grid.name), place.name), []).append(grid)
     ids, notes = {}, []
-    for typed in filter(None, dict.fromkeys(written)):
-        name = _folded(typed)
+    for spelling in filter(None, dict.fromkeys(spellings)):
+        name = _folded(spelling)
         if name in exact:
-            ids[typed] = exact[name].id
-        elif len(fits := short.get(shorten_grid(name, place.name), [])) == 1:
-            ids[typed] = fits[0].id
-            facts = {"column": ROLL.by_key["grid"].heading, "typed": typed, "meant": fits[0].name}
+            ids[spelling] = exact[name].id
+        elif len(matches := short.get(shorten_grid(name, place.name), [])) == 1:
+            ids[spelling] = matches[0].id
+            facts = {"column": ROLL.by_key["grid"].heading, "typed": spelling, "meant": matches[0].name}
             notes.append(tables.Note(REPLACED, facts))
     return ids, notes
 

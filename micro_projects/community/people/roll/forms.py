@@ -26,7 +26,7 @@ class _Resident(Form):
         """Set the grid choices, preceded by an empty choice labelled `none`."""
         self.grid.choices = [
             SelectChoice("", none),
-            *(SelectChoice(str(g.id), get_place_name(g)) for g in grids),
+            *(SelectChoice(str(grid.id), get_place_name(grid)) for grid in grids),
         ]
 
     def details(self) -> Details:

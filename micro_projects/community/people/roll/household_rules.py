@@ -59,14 +59,16 @@ def with_buildings(lines: Iterable[RollLine]) -> Iterator[RollLine]:
 
     A repeated door without those columns takes the previous row's, as the cells were probably merged.
     """
-    above = ("", "")
+    previous = ("", "")
     for line in lines:
         door = line.household
-        whole = above[1] if door == above[0] and not any(line.home[:3]) else _whole(door, line.home)
-        above = (door, whole)
-        fits = whole != door and len(whole) <= LONGEST_HOUSEHOLD and not is_none(door)
+        full_number = (
+            previous[1] if door == previous[0] and not any(line.home[:3]) else _whole(door, line.home)
+        )
+        previous = (door, full_number)
+        fits = full_number != door and len(full_number) <= LONGEST_HOUSEHOLD and not is_none(door)
         if fits:
-            yield replace(line, household=whole, door=door)
+            yield replace(line, household=full_number, door=door)
         else:
             yield replace(line, bare=True) if _BARE.fullmatch(door) else line
 
@@ -79,35 +81,39 @@ def with_grids(
     A bare number that the roll already has in that grid is unchanged. A repeated door without a grid takes the
     previous row's.
     """
-    there = {(folded(one.household), one.grid_id) for one in roll}
-    said = there | {(folded(one.household), one.grid_id) for one in lines if one.bare}
-    grids, written = Counter(door for door, grid_id in said if grid_id), {door for door, _ in there}
-    above: tuple[str, int | None] = ("", None)
+    on_roll = {(folded(resident.household), resident.grid_id) for resident in roll}
+    all_doors = on_roll | {
+        (folded(imported.household), imported.grid_id) for imported in lines if imported.bare
+    }
+    grids, roll_doors = Counter(door for door, grid_id in all_doors if grid_id), {door for door, _ in on_roll}
+    previous: tuple[str, int | None] = ("", None)
     for line in lines:
         door = line.household
-        grid_id = line.grid_id or (above[1] if door == above[0] else None)
-        above = (door, grid_id)
-        whole = in_grid(door, names.get(grid_id or 0, "")) if line.bare else door
-        apart = folded(whole) in written or (grids[folded(door)] > 1 and (folded(door), grid_id) not in there)
-        yield replace(line, household=whole, door=door) if apart and whole != door else line
+        grid_id = line.grid_id or (previous[1] if door == previous[0] else None)
+        previous = (door, grid_id)
+        full_number = in_grid(door, names.get(grid_id or 0, "")) if line.bare else door
+        needs_grid = folded(full_number) in roll_doors or (
+            grids[folded(door)] > 1 and (folded(door), grid_id) not in on_roll
+        )
+        yield replace(line, household=full_number, door=door) if needs_grid and full_number != door else line
 
 
 def in_grid(door: str, grid: str) -> str:
     """Prefix a door number with its grid's name, unless the result would be too long."""
-    whole = _whole(door, [compact(grid)])
-    return whole if len(whole) <= LONGEST_HOUSEHOLD else door
+    full_number = _whole(door, [compact(grid)])
+    return full_number if len(full_number) <= LONGEST_HOUSEHOLD else door
 
 
 def _whole(door: str, home: Sequence[str]) -> str:
     """Prefix a door number with the estate, building and staircase that it does not already include."""
     parts = [
-        part + behind if part[-1:].isascii() and part[-1:].isalnum() else part
-        for part, behind in zip(home, _BEHIND, strict=False)
+        part + suffix if part[-1:].isascii() and part[-1:].isalnum() else part
+        for part, suffix in zip(home, _BEHIND, strict=False)
     ]
-    for said in range(len(parts)):  # skip the parts that the door number already includes
-        before = folded("".join(parts[said:]))
-        if before and re.match(re.escape(before) + "(?:(?<![0-9A-Z])|(?![0-9A-Z])).", folded(door)):
-            return "".join(parts[:said]) + door
+    for index in range(len(parts)):  # skip the parts that the door number already includes
+        prefix = folded("".join(parts[index:]))
+        if prefix and re.match(re.escape(prefix) + "(?:(?<![0-9A-Z])|(?![0-9A-Z])).", folded(door)):
+            return "".join(parts[:index]) + door
     return "".join(parts) + door
 
 
@@ -129,8 +135,10 @@ class Spellings:
             return ""
         marks = _marks(grid_id, home)
         if household not in self._marks:
-            fitting = [one for one in self._ways[folded(household)] if _agree(marks, self._marks[one])]
-            household = fitting[0] if len(fitting) == 1 else household
+            matches = [
+                spelling for spelling in self._ways[folded(household)] if _agree(marks, self._marks[spelling])
+            ]
+            household = matches[0] if len(matches) == 1 else household
         self._note(household, marks)
         return household
 
@@ -143,15 +151,15 @@ class Spellings:
 
 def _marks(grid_id: int | None, home: Sequence[str] = ()) -> _Marks:
     """Return the known location details of a grid and address as (position, value) pairs."""
-    said = (grid_id, *(part and folded(part).removesuffix("单元") for part in home))  # zh only
-    return {(at, one) for at, one in enumerate(said) if one}
+    parts = (grid_id, *(part and folded(part).removesuffix("单元") for part in home))  # zh only
+    return {(position, value) for position, value in enumerate(parts) if value}
 
 
-def _agree(some: _Marks, others: _Marks) -> bool:
-    """Return whether two households' location details (grid, estate, building, ...) are compatible: `some` has no
-    value that contradicts `others`.
+def _agree(location: _Marks, other: _Marks) -> bool:
+    """Return whether two households' location details (grid, estate, building, ...) are compatible: `location` has no
+    value that contradicts `other`.
     """
-    return not {at for at, _ in some - others} & {at for at, _ in others}
+    return not {position for position, _ in location - other} & {position for position, _ in other}
 
 
 def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[list[RollLine], dict[str, str]]:
@@ -160,36 +168,42 @@ def as_on_roll(lines: Sequence[RollLine], roll: Sequence[Standing]) -> tuple[lis
     A resident already stored under a bare door number or placeholder stays so, with their family, unless the roll
     also has the full form.
     """
-    there: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
-    for one in roll:
-        there[plain(one.name), one.household].add(one.part)
+    partial_ids: defaultdict[tuple[str, str], set[str]] = defaultdict(set)
+    for resident in roll:
+        partial_ids[plain(resident.name), resident.household].add(resident.part)
 
-    def stands(line: RollLine, household: str) -> bool:
+    def is_in_household(line: RollLine, household: str) -> bool:
         """Return whether the roll already has the imported line's resident (by name and partial ID number) in this
         household.
         """
-        parts = there.get((plain(line.name), household), ())
+        parts = partial_ids.get((plain(line.name), household), ())
         return any(may_be_one(part, part_of(line.national_id)) for part in parts)
 
-    written = {one.household for one in roll}
-    in_full = {folded(one) for one in written}
-    bare = {one.household for one in lines if one.door and stands(one, one.door)}
-    bare = {one for one in bare if folded(one) not in in_full}
-    spellings, kept, respelt = Spellings((one.household, one.grid_id) for one in roll), [], {}
+    roll_spellings = {resident.household for resident in roll}
+    in_full = {folded(spelling) for spelling in roll_spellings}
+    bare = {
+        imported.household for imported in lines if imported.door and is_in_household(imported, imported.door)
+    }
+    bare = {spelling for spelling in bare if folded(spelling) not in in_full}
+    spellings, result, respelt = (
+        Spellings((resident.household, resident.grid_id) for resident in roll),
+        [],
+        {},
+    )
     for line in lines:  # learn the existing households' locations before matching others to them
-        if line.household in written:
+        if line.household in roll_spellings:
             spellings.written(line.household, line.grid_id, line.home)
     for line in lines:
         if line.door and line.household in bare:
             household = line.door
-        elif is_none(line.household) and stands(line, line.household):
+        elif is_none(line.household) and is_in_household(line, line.household):
             household = line.household
         else:
             household = spellings.written(line.household, line.grid_id, line.home)
             if household not in ("", line.household):
                 respelt[line.household] = household
-        kept.append(line if household == line.household else replace(line, household=household))
-    return kept, respelt
+        result.append(line if household == line.household else replace(line, household=household))
+    return result, respelt
 
 
 def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[str, str]) -> list[Note]:
@@ -200,31 +214,51 @@ def doubts(lines: Sequence[RollLine], others: Sequence[Standing], respelt: dict[
     marks: defaultdict[str, _Marks] = defaultdict(set)
     for line in lines:
         marks[line.household] |= _marks(line.grid_id, line.home)
-    brought = dict.fromkeys(one for one in marks if one)
+    imported_households = dict.fromkeys(household for household in marks if household)
     for other in others:
         marks[other.household] |= _marks(other.grid_id)
-    sizes = Counter([one.household for one in lines] + [one.household for one in others])
-    apart = dict.fromkeys(one for one in brought if len(dict(marks[one])) < len(marks[one]))
+    sizes = Counter([imported.household for imported in lines] + [resident.household for resident in others])
+    apart = dict.fromkeys(
+        household for household in imported_households if len(dict(marks[household])) < len(marks[household])
+    )
     crowded = [
-        one for one in brought if sizes[one] > (1 if is_none(one) else MOST_ADULTS) and one not in apart
+        household
+        for household in imported_households
+        if sizes[household] > (1 if is_none(household) else MOST_ADULTS) and household not in apart
     ]
-    unplaced = {one.household for one in others} | {one.household for one in lines if not one.door}
-    alike = {one.household: one.door for one in lines if one.door not in ("", one.household)}
-    alike = {one: door for one, door in alike.items() if door in unplaced and _agree(marks[one], marks[door])}
-    first: dict[str, str] = {}
-    for one in marks:
-        other_way = first.setdefault(folded(one), one)
-        if other_way != one and other_way in brought and _agree(marks[one], marks[other_way]):
-            alike[one] = other_way
+    unplaced = {resident.household for resident in others} | {
+        imported.household for imported in lines if not imported.door
+    }
+    alike = {
+        imported.household: imported.door
+        for imported in lines
+        if imported.door not in ("", imported.household)
+    }
+    alike = {
+        household: door
+        for household, door in alike.items()
+        if door in unplaced and _agree(marks[household], marks[door])
+    }
+    first_spellings: dict[str, str] = {}
+    for household in marks:
+        other_spelling = first_spellings.setdefault(folded(household), household)
+        if (
+            other_spelling != household
+            and other_spelling in imported_households
+            and _agree(marks[household], marks[other_spelling])
+        ):
+            alike[household] = other_spelling
     return [
-        *_some([Note(APART, {"household": one}) for one in apart]),
-        *_some([Note(CROWDED, {"household": one, "count": sizes[one]}) for one in crowded]),
-        *_some([Note(ALIKE, {"household": one, "other": other}) for one, other in alike.items()]),
-        *_some([Note(RESPELT, {"household": one, "other": other}) for one, other in respelt.items()]),
+        *_some([Note(APART, {"household": household}) for household in apart]),
+        *_some([Note(CROWDED, {"household": household, "count": sizes[household]}) for household in crowded]),
+        *_some([Note(ALIKE, {"household": household, "other": other}) for household, other in alike.items()]),
+        *_some(
+            [Note(RESPELT, {"household": household, "other": other}) for household, other in respelt.items()]
+        ),
     ]
 
 
 def _some(notes: list[Note]) -> list[Note]:
     """Truncate warnings to `MOST_NAMED`, adding a count of the rest."""
-    further = len(notes) - MOST_NAMED
-    return notes[:MOST_NAMED] + ([Note(FURTHER, {"count": further})] if further > 0 else [])
+    omitted = len(notes) - MOST_NAMED
+    return notes[:MOST_NAMED] + ([Note(FURTHER, {"count": omitted})] if omitted > 0 else [])

@@ -18,19 +18,30 @@ def as_kept(place_id: int, typed: str, grid_id: int | None = None, but: int = 0)
     query = select(RollEntry.household, RollEntry.grid_id).where(
         RollEntry.place_id == place_id, _near(typed), RollEntry.removed_at.is_(None), RollEntry.id != but
     )
-    there = [(row[0], row[1]) for row in db.session.execute(query.distinct())]
-    if grid_id and any(at == grid_id for _, at in there):
-        whole = in_grid(typed, db.session.get_one(Place, grid_id).name)
-        typed = whole if any(folded(one) == folded(whole) for one, _ in there) else typed
-    household = Spellings(there).written(typed, grid_id)
-    return household, any(household == one for one, _ in there if one)
+    candidates = [(row[0], row[1]) for row in db.session.execute(query.distinct())]
+    if grid_id and any(candidate_grid == grid_id for _, candidate_grid in candidates):
+        full_number = in_grid(typed, db.session.get_one(Place, grid_id).name)
+        typed = (
+            full_number
+            if any(folded(spelling) == folded(full_number) for spelling, _ in candidates)
+            else typed
+        )
+    household = Spellings(candidates).written(typed, grid_id)
+    return household, any(household == spelling for spelling, _ in candidates if spelling)
 
 
 def ways_of(place_id: int, typed: str) -> set[str]:
     """Return the typed household and all equivalent spellings on a community's roll, past or present, in one query."""
     plain = compact(typed)
     query = select(RollEntry.household).where(RollEntry.place_id == place_id, _near(plain)).distinct()
-    return {typed, *(one for one in db.session.scalars(query) if one and folded(one) == folded(plain))}
+    return {
+        typed,
+        *(
+            spelling
+            for spelling in db.session.scalars(query)
+            if spelling and folded(spelling) == folded(plain)
+        ),
+    }
 
 
 def other_grids(entry: RollEntry, household: str = "") -> list[str]:
@@ -47,7 +58,11 @@ def other_grids(entry: RollEntry, household: str = "") -> list[str]:
     return list(db.session.scalars(query.order_by(Place.id)))
 
 
-def _near(typed: str) -> ColumnElement[bool]:
-    """Return the SQL condition that a household contains the same numbers as `typed`, in order."""
-    numbers = re.findall("[0-9]+", folded(typed))
-    return RollEntry.household.like("%".join(["", *numbers, ""])) if numbers else RollEntry.household == typed
+def _near(household: str) -> ColumnElement[bool]:
+    """Return the SQL condition that a household contains the same numbers as `household`, in order."""
+    numbers = re.findall("[0-9]+", folded(household))
+    return (
+        RollEntry.household.like("%".join(["", *numbers, ""]))
+        if numbers
+        else RollEntry.household == household
+    )

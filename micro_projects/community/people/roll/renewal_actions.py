@@ -55,10 +55,10 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
 
     The scheduler builds the search indexes later.
     """
-    place, found = ready.renewal.place, ready.renewal.comparison
+    place, comparison = ready.renewal.place, ready.renewal.comparison
     seen.require_same(ready.renewal.seen)
-    gone = [one.entry_id for one in found.gone] if ready.leave else []
-    leaving = [one.leaves for one in ready.newcomers if one.leaves]
+    gone = [resident.entry_id for resident in comparison.gone] if ready.leave else []
+    leaving = [newcomer.leaves for newcomer in ready.newcomers if newcomer.leaves]
     _take_off(by, gone, NOT_IN_FILE, now)
     _take_off(by, leaving, MOVED_AWAY, now)
     if ready.ahead:
@@ -67,7 +67,7 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
         clues.forget([*gone, *leaving])
         mend(by, place.id, ready.mended, now)
         put_on(by, place.id, ready.newcomers, now)
-    counts = {"lines": len(ready.newcomers), "left": len(gone), "changed": len(found.changed)}
+    counts = {"lines": len(ready.newcomers), "left": len(gone), "changed": len(comparison.changed)}
     journal.write_audit_entry(by, "people.import_roll", None, now, place=place.id, **counts)
     db.session.flush()
     if ready.newcomers or gone:
@@ -77,18 +77,18 @@ def renew(by: Actor, ready: Ready, now: datetime) -> None:
 def _take_off(by: Actor, entries: Sequence[int], reason: str, now: datetime) -> None:
     """Mark these roll entries as removed for `reason`, and audit each."""
     for ids in _some(entries):
-        left = update(RollEntry).where(RollEntry.id.in_(ids), RollEntry.removed_at.is_(None))
-        left = left.values(removed_at=now, removed_reason=reason)
-        rows = sorted(db.session.execute(left.returning(RollEntry.id, RollEntry.place_id)))
+        removal = update(RollEntry).where(RollEntry.id.in_(ids), RollEntry.removed_at.is_(None))
+        removal = removal.values(removed_at=now, removed_reason=reason)
+        rows = sorted(db.session.execute(removal.returning(RollEntry.id, RollEntry.place_id)))
         _journal(by, "people.remove_from_roll", ((place, f'{{"entry":{id_}}}') for id_, place in rows), now)
 
 
-def _come_in_force(place_id: int, ahead: Ahead, now: datetime) -> None:
+def _come_in_force(place_id: int, staging: Ahead, now: datetime) -> None:
     """Activate at once all the roll entries that a large import inserted as inactive."""
     waiting = update(RollEntry).where(
         RollEntry.place_id == place_id,
-        RollEntry.id >= ahead.first_entry,
-        RollEntry.removed_reason == ahead.mark,
+        RollEntry.id >= staging.first_entry,
+        RollEntry.removed_reason == staging.mark,
     )
     db.session.execute(
         waiting.values(added_at=now, removed_at=None, removed_reason=None),
@@ -98,72 +98,87 @@ def _come_in_force(place_id: int, ahead: Ahead, now: datetime) -> None:
 
 def put_on(by: Actor, place_id: int, newcomers: Sequence[Newcomer], now: datetime, waiting: str = "") -> None:
     """Bulk-insert roll entries, creating new people as needed. A `waiting` mark stages them as inactive."""
-    new = [one for one in newcomers if one.person_id is None]
-    numbers = [secret.index for one in new for secret in one.secrets if secret.kind == "national_id"]
+    new = [newcomer for newcomer in newcomers if newcomer.person_id is None]
+    numbers = [
+        secret.index for newcomer in new for secret in newcomer.secrets if secret.kind == "national_id"
+    ]
     require(not comparing.known([index for index in numbers if index]), ROLL_MOVED)
     persons, at = _persons(by, new, now), bulk.encode_instant(now)
-    _tell(_reseal([(one.person_id, one) for one in newcomers if one.person_id is not None], now), now)
-    not_yet = (at, waiting) if waiting else (None, None)
+    _tell(
+        _reseal(
+            [(newcomer.person_id, newcomer) for newcomer in newcomers if newcomer.person_id is not None], now
+        ),
+        now,
+    )
+    staging_values = (at, waiting) if waiting else (None, None)
     bulk.insert_rows(
         RollEntry,
         "code place_id grid_id person_id household age_band sex added_at removed_at removed_reason",
         [
             (
-                one.code,
+                newcomer.code,
                 place_id,
-                one.line.grid_id,
-                one.person_id or next(persons),
-                one.line.household,
-                one.line.age_band,
-                one.line.sex,
+                newcomer.line.grid_id,
+                newcomer.person_id or next(persons),
+                newcomer.line.household,
+                newcomer.line.age_band,
+                newcomer.line.sex,
                 at,
-                *not_yet,
+                *staging_values,
             )
-            for one in newcomers
+            for newcomer in newcomers
         ],
     )
 
 
-def _persons(by: Actor, new: Sequence[Newcomer], now: datetime) -> Iterator[int]:
+def _persons(by: Actor, newcomers: Sequence[Newcomer], now: datetime) -> Iterator[int]:
     """Bulk-insert new people with their keys and encrypted fields, and return their ids in order."""
-    ids, at = bulk.reserve_ids(Person, len(new)), bulk.encode_instant(now)
-    numbered = list(zip(ids, new, strict=True))
+    ids, at = bulk.reserve_ids(Person, len(newcomers)), bulk.encode_instant(now)
+    numbered = list(zip(ids, newcomers, strict=True))
     bulk.insert_rows(
-        Person, "id token public_name created_at", [(id_, one.token, one.shown, at) for id_, one in numbered]
+        Person,
+        "id token public_name created_at",
+        [(id_, newcomer.token, newcomer.shown, at) for id_, newcomer in numbered],
     )
     bulk.insert_rows(
         PersonKey,
         "person_id master_version wrapped",
-        [(id_, MASTER_VERSION, one.wrapped) for id_, one in numbered],
+        [(id_, MASTER_VERSION, newcomer.wrapped) for id_, newcomer in numbered],
     )
-    _secrets((id_, one) for id_, one in numbered)
+    _secrets((id_, newcomer) for id_, newcomer in numbered)
     _journal(by, "people.add_person", ((None, f'{{"person":{id_}}}') for id_ in ids), now)
     return iter(ids)
 
 
-def _secrets(of: Iterable[tuple[int, Newcomer | Mended]]) -> None:
+def _secrets(records: Iterable[tuple[int, Newcomer | Mended]]) -> None:
     """Bulk-insert the encrypted fields of (person id, record) pairs."""
     bulk.insert_rows(
         PersonSecret,
         "person_id kind ciphertext blind_index",
-        [(id_, s.kind, s.ciphertext, s.index) for id_, one in of for s in one.secrets],
+        [
+            (id_, secret.kind, secret.ciphertext, secret.index)
+            for id_, record in records
+            for secret in record.secrets
+        ],
     )
 
 
-def _reseal(of: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[int]:
+def _reseal(records: Sequence[tuple[int, Newcomer | Mended]], now: datetime) -> list[int]:
     """Replace people's encrypted fields of the same kinds, cancelling activation codes sent to replaced phone
     numbers; return the ids of those whose number changed.
     """
-    phones = {id_: secret.index for id_, one in of for secret in one.secrets if secret.kind == "phone"}
-    other = ending.before_new_phones(phones, now)
-    for kind in sorted({secret.kind for _id, one in of for secret in one.secrets}):
-        persons = [id_ for id_, one in of if any(secret.kind == kind for secret in one.secrets)]
+    phones = {
+        id_: secret.index for id_, record in records for secret in record.secrets if secret.kind == "phone"
+    }
+    changed_ids = ending.before_new_phones(phones, now)
+    for kind in sorted({secret.kind for _id, record in records for secret in record.secrets}):
+        persons = [id_ for id_, record in records if any(secret.kind == kind for secret in record.secrets)]
         for ids in _some(persons):
-            old = delete(PersonSecret).where(PersonSecret.person_id.in_(ids), PersonSecret.kind == kind)
-            db.session.execute(old)
-    _secrets(of)
-    ending.start_phone_wait(other, now)
-    return other
+            deletion = delete(PersonSecret).where(PersonSecret.person_id.in_(ids), PersonSecret.kind == kind)
+            db.session.execute(deletion)
+    _secrets(records)
+    ending.start_phone_wait(changed_ids, now)
+    return changed_ids
 
 
 def _tell(person_ids: Sequence[int], now: datetime) -> None:
@@ -174,38 +189,45 @@ def _tell(person_ids: Sequence[int], now: datetime) -> None:
 
 def mend(by: Actor, place_id: int, mended: Sequence[Mended], now: datetime) -> None:
     """Write the changed details of existing residents, audit them, and notify those who did more than move."""
-    _reseal([(one.changed.was.person_id, one) for one in mended], now)
+    _reseal([(correction.changed.was.person_id, correction) for correction in mended], now)
     _update(
         update(_PERSON).where(_PERSON.c.id == bindparam("p")).values(public_name=bindparam("shown")),
-        [{"p": one.changed.was.person_id, "shown": one.shown} for one in mended if one.shown],
+        [
+            {"p": correction.changed.was.person_id, "shown": correction.shown}
+            for correction in mended
+            if correction.shown
+        ],
     )
     columns = ("household", "grid_id", "age_band", "sex")
-    new: dict[str, Any] = {name: bindparam(f"new_{name}") for name in columns}
+    new_values: dict[str, Any] = {name: bindparam(f"new_{name}") for name in columns}
     _update(
-        update(_ENTRY).where(_ENTRY.c.id == bindparam("e")).values(has_clues=None, **new),
-        [{"e": one.changed.was.entry_id} | _columns(one, columns) for one in mended],
+        update(_ENTRY).where(_ENTRY.c.id == bindparam("e")).values(has_clues=None, **new_values),
+        [{"e": correction.changed.was.entry_id} | _columns(correction, columns) for correction in mended],
     )
-    told = [one.changed for one in mended if one.changed.what]
-    facts = (canonical.dump({"entry": one.was.entry_id, "what": list[Any](sorted(one.what))}) for one in told)
-    _journal(by, "people.mend_resident", ((place_id, one.decode()) for one in facts), now)
-    _tell([one.was.person_id for one in told if one.what != {MOVED}], now)
+    changes = [correction.changed for correction in mended if correction.changed.what]
+    facts = (
+        canonical.dump({"entry": change.was.entry_id, "what": list[Any](sorted(change.what))})
+        for change in changes
+    )
+    _journal(by, "people.mend_resident", ((place_id, encoded.decode()) for encoded in facts), now)
+    _tell([change.was.person_id for change in changes if change.what != {MOVED}], now)
 
 
-def _columns(one: Mended, names: Sequence[str]) -> dict[str, Any]:
+def _columns(correction: Mended, names: Sequence[str]) -> dict[str, Any]:
     """Return the UPDATE parameters for a changed roll entry: the imported values of the columns `names`, or the
     existing ones where the file is blank.
 
     A blank household is stored as such.
     """
-    was, line = one.changed.was, one.changed.now.line
-    new = {f"new_{name}": getattr(line, name) or getattr(was, name) for name in names}
-    return new | {"new_household": line.household}
+    resident, line = correction.changed.was, correction.changed.now.line
+    values = {f"new_{name}": getattr(line, name) or getattr(resident, name) for name in names}
+    return values | {"new_household": line.household}
 
 
 def _journal(by: Actor, act: str, facts: Iterable[tuple[int | None, str]], now: datetime) -> None:
     """Bulk-insert audit entries for `act`; `facts` are (area id, canonical JSON) pairs."""
     at = bulk.encode_instant(now)
-    rows = [(at, by.person_id, act, *one) for one in facts]
+    rows = [(at, by.person_id, act, *place_and_facts) for place_and_facts in facts]
     bulk.insert_rows(JournalEntry, "at person_id act place_id facts", rows)
 
 

@@ -48,7 +48,7 @@ MOST_NAMED = 100
 """Maximum residents listed per kind of change."""
 SMALL = 128 * 1024
 """Largest file, in bytes, that is imported within the request: about 2,000 people."""
-_WHY = {one.code: one for one in (ROLL_MOVED, PENDING_GONE, NOT_ALLOWED)}
+_WHY = {refusal.code: refusal for refusal in (ROLL_MOVED, PENDING_GONE, NOT_ALLOWED)}
 """Failures of a background import that have a specific message."""
 
 
@@ -64,20 +64,20 @@ def _choosing(
     form: ImportRoll,
     status: int,
     faults: Sequence[Fault] = (),
-    asked: ColumnQuestions | None = None,
+    questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> Any:
     """Render the upload page with any row errors and column questions; return it with `status`."""
-    lines = format_faults(faults, asked.sheet if asked else "")
-    if asked:
-        asked = replace(asked, blocked=True)
+    lines = format_faults(faults, questions.sheet if questions else "")
+    if questions:
+        questions = replace(questions, blocked=True)
     page = render_template(
         "community/people/roll/roll_import.html",
         place=community,
         form=form,
         faults=lines[:MOST_FAULTS],
         more=len(lines) - MOST_FAULTS,
-        asked=asked,
+        asked=questions,
         token=token,
     )
     return page, status
@@ -91,9 +91,9 @@ def import_roll_post(place: str) -> Any:
     if "token" not in request.form and not form.validate():
         return _choosing(community, form, 422)
     data, token = pending_files.read_upload(form.file, purpose(community))
-    said = read_column_choices(WITH_HOME)
+    choices = read_column_choices(WITH_HOME)
     try:
-        checked = roll_file.read(community, data, now(), said)
+        parsed = roll_file.read(community, data, now(), choices)
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
         return _choosing(
@@ -101,36 +101,36 @@ def import_roll_post(place: str) -> Any:
             form,
             refused.refusal.status,
             (),
-            build_column_questions(WITH_HOME, refused, said),
+            build_column_questions(WITH_HOME, refused, choices),
             token,
         )
-    renewal = None if checked.faults else comparing.renewal(community, checked.lines, get_actor())
-    faults = renewal.comparison.faults if renewal else checked.faults
+    renewal = None if parsed.faults else comparing.renewal(community, parsed.lines, get_actor())
+    faults = renewal.comparison.faults if renewal else parsed.faults
     if faults or renewal is None:
-        return _choosing(community, form, 422, faults, checked.shown.asked if checked.shown else None, token)
-    return _confirming(checked, renewal, token)
+        return _choosing(community, form, 422, faults, parsed.shown.asked if parsed.shown else None, token)
+    return _confirming(parsed, renewal, token)
 
 
-def _confirming(checked: Checked, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
+def _confirming(parsed: Checked, renewal: Renewal, token: str, refused: Refused | None = None) -> Any:
     """Render the preview of an import's changes, and return it with its status code."""
-    found, comes = renewal.comparison, may_bring(get_actor(), renewal)
-    there = len(found.gone) + len(found.changed) + len(found.older) + found.same
+    comparison, may_transfer = renewal.comparison, may_bring(get_actor(), renewal)
+    roll_size = len(comparison.gone) + len(comparison.changed) + len(comparison.older) + comparison.same
     page = render_template(
         "community/people/roll/roll_confirm.html",
         place=renewal.place,
         form=ConfirmRoll(formdata=None, token=token, shown=renewal.digest()),
-        found=found,
-        comes=comes,
+        found=comparison,
+        comes=may_transfer,
         arrivals=renewal.arrivals,
-        new=len(found.new) - (0 if comes else len(renewal.arrivals)),
-        partial=len(found.gone) * 5 > there,
-        there=there,
-        children=len(checked.children),
+        new=len(comparison.new) - (0 if may_transfer else len(renewal.arrivals)),
+        partial=len(comparison.gone) * 5 > roll_size,
+        there=roll_size,
+        children=len(parsed.children),
         outdated=renewal.outdated,
         in_office=renewal.in_office,
-        guesses=[note(one) for one in renewal.guesses()],
-        doubts=[note(one) for one in renewal.doubts()],
-        shown=checked.shown,
+        guesses=[note(warning) for warning in renewal.guesses()],
+        doubts=[note(warning) for warning in renewal.doubts()],
+        shown=parsed.shown,
         most=MOST_NAMED,
         masked=public_name,
         extra=format_refusal_lines(refused),
@@ -151,12 +151,12 @@ def confirm_roll(place: str) -> Any:
     if len(data) > SMALL:
         return _left_to_the_clockwork(community, form, token)
     choices = read_column_choices(WITH_HOME)
-    checked = roll_file.read(community, data, now(), choices)
+    parsed = roll_file.read(community, data, now(), choices)
     try:
-        ready = renewing.renew(
+        prepared = renewing.renew(
             get_actor(),
             community,
-            checked.lines,
+            parsed.lines,
             renewal_actions.renew_roll,
             leave=bool(form.leave.data),
             arrivals=partial(may_bring, get_actor()),
@@ -165,24 +165,32 @@ def confirm_roll(place: str) -> Any:
     except Refused as refused:
         if refused.refusal is not ROLL_MOVED:
             raise
-        return _confirming(checked, comparing.renewal(community, checked.lines, get_actor()), token, refused)
+        return _confirming(parsed, comparing.renewal(community, parsed.lines, get_actor()), token, refused)
     pending_files.drop(token)
     remember_choices(WITH_HOME, choices)
-    return redirect(url_for("people.roll", place=community.code, imported=len(ready.newcomers)), 303)
+    return redirect(url_for("people.roll", place=community.code, imported=len(prepared.newcomers)), 303)
 
 
 def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> Any:
     """Queue a large roll import for the background thread and redirect to its progress page."""
     choices = read_column_choices(WITH_HOME)
-    leave, shown = bool(form.leave.data), form.shown.data or "-"
+    leave, preview_digest = bool(form.leave.data), form.shown.data or "-"
     with begin_write() as at:
         permit(get_actor(), "people.import_roll", community.id, community.path)
-        one = chain.under_way(community.id)
-        if one is None or one.file != token:  # a duplicate submission leads to the same progress page
-            one = chain.begin(
-                get_actor(), community, at, file=token, told=choices.to_json(), leave=leave, shown=shown
+        roll_import = chain.under_way(community.id)
+        if (
+            roll_import is None or roll_import.file != token
+        ):  # a duplicate submission leads to the same progress page
+            roll_import = chain.begin(
+                get_actor(),
+                community,
+                at,
+                file=token,
+                told=choices.to_json(),
+                leave=leave,
+                shown=preview_digest,
             )
-        code = one.code
+        code = roll_import.code
     remember_choices(WITH_HOME, choices)
     return redirect(url_for("people.roll_under_way", place=community.code, code=code), 303)
 
@@ -192,10 +200,12 @@ def _left_to_the_clockwork(community: Place, form: ConfirmRoll, token: str) -> A
 def roll_under_way(place: str, code: str) -> Any:
     """Show a background import's progress; the page reloads until it ends."""
     community = kept_by_me(place)
-    one = require_found(chain.named(community.id, code), NO_IMPORT)
+    roll_import = require_found(chain.named(community.id, code), NO_IMPORT)
     return render_template(
         "community/people/roll/roll_under_way.html",
         place=community,
-        one=one,
-        why=format_refusal_lines(Refused(_WHY.get(one.why, ROLL_BROKEN_OFF))) if one.why else [],
+        one=roll_import,
+        why=format_refusal_lines(Refused(_WHY.get(roll_import.why, ROLL_BROKEN_OFF)))
+        if roll_import.why
+        else [],
     )

@@ -39,24 +39,24 @@ def renew(
     """
     chain = chain or Chain(by, place)
     try:
-        ready = _tried(by, place, lines, write, leave, arrivals, shown, chain)
-        if ready.ahead:
-            chain.follow(comparing.renewal(place, lines, by) if _may_mend(ready) else ready.renewal)
+        prepared = _tried(by, place, lines, write, leave, arrivals, shown, chain)
+        if prepared.ahead:
+            chain.follow(comparing.renewal(place, lines, by) if _may_mend(prepared) else prepared.renewal)
     except Refused as refused:
         chain.end(refused.refusal.code)
         raise
     except BaseException:
         chain.end(ROLL_BROKEN_OFF.code)
         raise
-    return ready
+    return prepared
 
 
-def _may_mend(ready: Ready) -> bool:
+def _may_mend(prepared: Ready) -> bool:
     """Return whether a large roll import may still have to update existing or previously known people after its new
     entries are activated.
     """
-    found = ready.renewal
-    return bool(found.comparison.changed or found.comparison.older or found.persons)
+    renewal = prepared.renewal
+    return bool(renewal.comparison.changed or renewal.comparison.older or renewal.persons)
 
 
 def _tried(
@@ -66,30 +66,30 @@ def _tried(
     write: Callable[[Actor, Ready, datetime], None],
     leave: bool,
     arrivals: Callable[[Renewal], bool],
-    shown: str,
+    preview_digest: str,
     chain: Chain,
 ) -> Ready:
     """Compare, encrypt and write a roll import and return what was applied, retrying up to `TRIES` times if the
     roll changes meanwhile.
     """
-    tried = 0
+    attempts = 0
     while True:
-        found = comparing.renewal(place, lines, by)
-        faults = found.comparison.faults
+        renewal = comparing.renewal(place, lines, by)
+        faults = renewal.comparison.faults
         require(not faults, WRONG_ROLL, count=len(faults))
-        require(shown in ("", found.digest()), ROLL_MOVED)
-        comes = arrivals(found)
+        require(preview_digest in ("", renewal.digest()), ROLL_MOVED)
+        may_transfer = arrivals(renewal)
         try:
-            if is_large(found):
-                ready = chain.write_ahead(found, leave=leave, arrivals=comes)
+            if is_large(renewal):
+                prepared = chain.write_ahead(renewal, leave=leave, arrivals=may_transfer)
             else:
-                ready = sealing.ready(found, leave=leave, arrivals=comes)
+                prepared = sealing.ready(renewal, leave=leave, arrivals=may_transfer)
             with begin_write() as now:
-                write(by, ready, now)
-                if ready.ahead:
+                write(by, prepared, now)
+                if prepared.ahead:
                     chain.switched()
-            return ready
+            return prepared
         except Refused as refused:
-            tried += 1
-            if refused.refusal is not ROLL_MOVED or tried == TRIES:
+            attempts += 1
+            if refused.refusal is not ROLL_MOVED or attempts == TRIES:
                 raise

@@ -47,10 +47,10 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
     person_id = match_people([said])[0]
     if not said.national_id:
         person_id = find_person(place.id, said.name, said.phone, said.household)
-    other = Details()
+    corrections = Details()
     if person_id is not None:
         require_on_none(person_id, place)
-        other = _other_than_known(person_id, said)
+        corrections = _other_than_known(person_id, said)
         if not in_office_beyond(by, place.path, [person_id], now):
             keep_number(person_id, said.national_id)
     else:
@@ -62,30 +62,30 @@ def add_resident(by: Actor, place: Place, said: Details, now: datetime) -> RollE
         by, "people.add_resident", None, now, on_behalf_of=person_id, entry=entry.id, place=place.id
     )
     db.session.flush()
-    if other.name or other.phone:
-        mend_resident(by, place, entry, other, now)
+    if corrections.name or corrections.phone:
+        mend_resident(by, place, entry, corrections, now)
     else:
         clues.put(clues.prepare([entry]))
     return entry
 
 
-def _other_than_known(person_id: int, said: Details) -> Details:
-    """Return the name and phone from `said`, blanking those that equal the stored ones."""
+def _other_than_known(person_id: int, details: Details) -> Details:
+    """Return the name and phone from `details`, blanking those that equal the stored ones."""
     name, phone = queries.secret(person_id, "name") or "", queries.secret(person_id, "phone") or ""
     return Details(
-        name="" if bare(name) == bare(said.name) else said.name,
-        phone="" if phone_forms(phone) & phone_forms(said.phone) else said.phone,
+        name="" if bare(name) == bare(details.name) else details.name,
+        phone="" if phone_forms(phone) & phone_forms(details.phone) else details.phone,
     )
 
 
 def require_on_none(person_id: int, place: Place) -> None:
     """Raise `Refused` if the person is already on this or another community's roll."""
-    there = queries.entry_of(person_id)
-    if there is None:
+    entry = queries.entry_of(person_id)
+    if entry is None:
         return
-    require(there.place_id != place.id, resident_rules.HERE_ALREADY, household=there.household)
-    other = db.session.get_one(Place, there.place_id)
-    require(False, resident_rules.ON_ANOTHER_ROLL, place=other.name)
+    require(entry.place_id != place.id, resident_rules.HERE_ALREADY, household=entry.household)
+    other_place = db.session.get_one(Place, entry.place_id)
+    require(False, resident_rules.ON_ANOTHER_ROLL, place=other_place.name)
 
 
 def mend_resident(
@@ -97,8 +97,10 @@ def mend_resident(
     """
     permit(by, "people.mend_resident", place.id, place.path)
     require(entry.place_id == place.id and entry.removed_at is None, rules.NO_ENTRY)
-    what = [name for name in ("name", "national_id", "phone", "household", "grid_id") if getattr(said, name)]
-    require(what, resident_rules.NOTHING_TO_MEND)
+    changed_fields = [
+        name for name in ("name", "national_id", "phone", "household", "grid_id") if getattr(said, name)
+    ]
+    require(changed_fields, resident_rules.NOTHING_TO_MEND)
     if said.national_id or said.phone:
         require(not in_office_beyond(by, place.path, [entry.person_id], now), resident_rules.IN_OFFICE)
     if said.national_id:
@@ -119,7 +121,7 @@ def mend_resident(
         on_behalf_of=entry.person_id,
         entry=entry.id,
         place=entry.place_id,
-        what=what,
+        what=changed_fields,
         **facts,
     )
     db.session.flush()
@@ -135,11 +137,11 @@ def write_phone(person_id: int, phone: str, now: datetime) -> None:
         clues.put(clues.prepare([entry]))
 
 
-def _correct_number(entry: RollEntry, number: str, why: str, now: datetime) -> None:
+def _correct_number(entry: RollEntry, number: str, reason: str, now: datetime) -> None:
     """Validate a corrected ID number and its reason, and update the entry's age band and sex."""
-    require(why in resident_rules.WHY_NUMBER, resident_rules.SAY_WHY)
-    theirs = queries.person_with("national_id", number)
-    require(theirs in (None, entry.person_id), resident_rules.NUMBER_OF_ANOTHER)
+    require(reason in resident_rules.WHY_NUMBER, resident_rules.SAY_WHY)
+    owner_id = queries.person_with("national_id", number)
+    require(owner_id in (None, entry.person_id), resident_rules.NUMBER_OF_ANOTHER)
     band, sex = resident_rules.known_of(number, now.astimezone(ZONE).date())
     entry.age_band, entry.sex = band or entry.age_band, sex or entry.sex
 
@@ -151,22 +153,24 @@ def _rename(person_id: int, name: str) -> None:
     person.public_name = name if in_full else public_name(name)
 
 
-def _seal(person_id: int, said: Details, now: datetime) -> bool:
+def _seal(person_id: int, details: Details, now: datetime) -> bool:
     """Encrypt and store the non-empty name, ID number and phone; return whether the phone number changed."""
     key = require_found(queries.key_of(person_id), rules.NO_ENTRY)
-    new = sealing.sealed(key, name=said.name, national_id=said.national_id, phone=said.phone)
-    index = queries.vault().index("phone", said.phone)
-    phone_changed = bool(said.phone and ending.before_new_phones({person_id: index}, now))
+    new_secrets = sealing.sealed(key, name=details.name, national_id=details.national_id, phone=details.phone)
+    index = queries.vault().index("phone", details.phone)
+    phone_changed = bool(details.phone and ending.before_new_phones({person_id: index}, now))
     if phone_changed:
-        new += _given_up(person_id)
+        new_secrets += _given_up(person_id)
     # a number taken back into use is no longer a former one
-    kinds = [*(one.kind for one in new), _former(index)]
+    kinds = [*(secret.kind for secret in new_secrets), _former(index)]
     db.session.execute(
         delete(PersonSecret).where(PersonSecret.person_id == person_id, PersonSecret.kind.in_(kinds))
     )
     db.session.add_all(
-        PersonSecret(person_id=person_id, kind=one.kind, ciphertext=one.ciphertext, blind_index=one.index)
-        for one in new
+        PersonSecret(
+            person_id=person_id, kind=secret.kind, ciphertext=secret.ciphertext, blind_index=secret.index
+        )
+        for secret in new_secrets
     )
     return phone_changed
 

@@ -39,12 +39,14 @@ def find_on_roll(place: str) -> Any:
 
     It is a POST, so that the query stays out of URLs and logs.
     """
-    community, typed = kept_by_me(place), text.clean_line(request.form.get("q", ""))[:80]
-    found = search.search(community.id, typed)
-    if found.only:
-        code = found.only.entry.code
+    community, search_text = kept_by_me(place), text.clean_line(request.form.get("q", ""))[:80]
+    result = search.search(community.id, search_text)
+    if result.only:
+        code = result.only.entry.code
         return redirect(url_for("people.roll_entry", place=community.code, code=code), 303)
-    return render_template("community/people/roll/found.html", place=community, found=found, typed=typed)
+    return render_template(
+        "community/people/roll/found.html", place=community, found=result, typed=search_text
+    )
 
 
 @bp.get("/c/<place>/roll/new")
@@ -66,22 +68,22 @@ def add_resident_post(place: str) -> Any:
     """Add a resident and continue to assisted service. With `begun`, only prefill the form from a failed search."""
     community = kept_by_me(place)
     if "begun" in request.form:
-        field, typed = field_of(request.form["begun"])
-        return _adding(community, _get_add_form(community)(formdata=None, **{field: typed}))
+        field, search_text = field_of(request.form["begun"])
+        return _adding(community, _get_add_form(community)(formdata=None, **{field: search_text}))
     form = _get_add_form(community)()
     _grids(form, community)
 
-    def then(entry: RollEntry) -> str:
+    def build_next_url(entry: RollEntry) -> str:
         """Return the URL of the new resident's service counter page, noting whether their ID number was stored."""
         number = form.national_id.data
-        done = "added" if not number or queries.person_with("national_id", number) else "without_number"
-        return url_for("counter.person", place=community.code, code=entry.code, done=done)
+        outcome = "added" if not number or queries.person_with("national_id", number) else "without_number"
+        return url_for("counter.person", place=community.code, code=entry.code, done=outcome)
 
     return handle_form(
         form,
         lambda at: resident_actions.add_resident(get_actor(), community, form.details(), at),
         lambda refused: _adding(community, form, format_refusal_lines(refused)),
-        then,
+        build_next_url,
         within=begin_write,
     )
 
@@ -104,12 +106,12 @@ def roll_entry(place: str, code: str) -> Any:
     return _entry_page(kept_by_me(place), code)
 
 
-def _entry_page(community: Place, code: str, **more: Any) -> str:
+def _entry_page(community: Place, code: str, **overrides: Any) -> str:
     """Render the roll entry page; `more` passes a submitted form and its errors."""
-    listed = queries.listed(code, community.id)
-    mending = more.pop("mending", None) or MendResident(formdata=None)
-    _grids(mending, community)
-    shown = {
+    listing = queries.listed(code, community.id)
+    correction_form = overrides.pop("mending", None) or MendResident(formdata=None)
+    _grids(correction_form, community)
+    blank_forms = {
         "removing": RemoveFromRoll(formdata=None),
         "opening": OpenResidentAccount(formdata=None),
         "resetting": ResetPassword(formdata=None),
@@ -117,14 +119,14 @@ def _entry_page(community: Place, code: str, **more: Any) -> str:
     return render_template(
         "community/people/roll/roll_entry.html",
         place=community,
-        listed=listed,
+        listed=listing,
         who=search.listed(community.id, code),
-        reached=codes.reached_by([listed.entry.person_id]),
-        helps=bool(codes.helped_by(get_actor(), community.path, [listed.entry.person_id], now())),
-        other_grids=households.other_grids(listed.entry) if "done" in request.args else [],
-        mending=mending,
+        reached=codes.reached_by([listing.entry.person_id]),
+        helps=bool(codes.helped_by(get_actor(), community.path, [listing.entry.person_id], now())),
+        other_grids=households.other_grids(listing.entry) if "done" in request.args else [],
+        mending=correction_form,
         reasons=REASONS,
-        **shown | more,
+        **blank_forms | overrides,
     )
 
 
@@ -136,14 +138,14 @@ def mend_resident(place: str, code: str) -> Any:
     entry = queries.listed(code, community.id).entry
     _grids(form, community)
 
-    def do(at: datetime) -> None:
+    def apply_correction(at: datetime) -> None:
         """Apply the form's corrections to the resident's roll entry."""
-        said, why = form.details(), form.why.data or ""
-        resident_actions.mend_resident(get_actor(), community, entry, said, at, why=why)
+        details, reason = form.details(), form.why.data or ""
+        resident_actions.mend_resident(get_actor(), community, entry, details, at, why=reason)
 
     return handle_form(
         form,
-        do,
+        apply_correction,
         lambda refused: _entry_page(
             community, code, mending=form, mending_extra=format_refusal_lines(refused)
         ),
@@ -192,16 +194,16 @@ def open_resident_account(place: str, code: str) -> Any:
 def reset_resident_password(place: str, code: str) -> Any:
     """Process the form for resetting a resident's password at the service counter."""
     community, form = kept_by_me(place), ResetPassword()
-    listed = queries.listed(code, community.id)
+    listing = queries.listed(code, community.id)
 
-    def reset(at: datetime, hashed: str) -> None:
+    def set_password(at: datetime, hashed: str) -> None:
         """Set the resident's new password hash. Raises `Refused` if they have no account."""
-        account = require_found(queries.account(listed.login or ""), rules.NO_ACCOUNT)
+        account = require_found(queries.account(listing.login or ""), rules.NO_ACCOUNT)
         actions.reset_password(get_actor(), community, account, hashed, at)
 
     return handle_form(
         form,
-        reset,
+        set_password,
         lambda refused: _entry_page(
             community, code, resetting=form, resetting_extra=format_refusal_lines(refused)
         ),

@@ -77,33 +77,33 @@ class RollLine:
 
 def read(rows: Sequence[Row], grids: Mapping[str, int], today: date) -> tuple[list[RollLine], list[Fault]]:
     """Validate the rows; return a line for every row, and all faults. `grids` maps grid codes and names to ids."""
-    good: list[RollLine] = []
+    lines: list[RollLine] = []
     faults: list[Fault] = []
-    seen: dict[str, int] = {}
+    line_by_number: dict[str, int] = {}
     for row in rows:
-        line, wrong = _line(row, grids, today)
-        if line.national_id in seen:
-            wrong.append(Fault(row.line, _TWICE, {"other": seen[line.national_id]}))
+        line, row_faults = _line(row, grids, today)
+        if line.national_id in line_by_number:
+            row_faults.append(Fault(row.line, _TWICE, {"other": line_by_number[line.national_id]}))
         elif line.national_id:
-            seen[line.national_id] = row.line
-        faults += wrong
-        good.append(line)
-    return good, faults
+            line_by_number[line.national_id] = row.line
+        faults += row_faults
+        lines.append(line)
+    return lines, faults
 
 
 def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, list[Fault]]:
     """Parse one roll row and return the line and its faults."""
     cells = row.cells
     number, household, grid = cells["national_id"], cells["household"], cells.get("grid", "")
-    wrong = (
+    row_faults = (
         [Fault(row.line, _HOUSEHOLD, {}, "household", household)]
         if len(household) > LONGEST_HOUSEHOLD
         else []
     )
     if RESIDENT_ID.fullmatch(number):
-        wrong += [Fault(row.line, why) for why in _of_resident(number, today)]
+        row_faults += [Fault(row.line, message) for message in _of_resident(number, today)]
     if grid and grid not in grids:
-        wrong.append(Fault(row.line, _GRID, {"grid": grid[:40]}, "grid", grid))
+        row_faults.append(Fault(row.line, _GRID, {"grid": grid[:40]}, "grid", grid))
     band, sex = _known_of(number, today)
     return RollLine(
         row.line,
@@ -115,7 +115,7 @@ def _line(row: Row, grids: Mapping[str, int], today: date) -> tuple[RollLine, li
         cells.get("age_band") or band,
         cells.get("sex") or sex,
         _home(cells),
-    ), wrong
+    ), row_faults
 
 
 def _home(cells: Mapping[str, str]) -> tuple[str, ...]:

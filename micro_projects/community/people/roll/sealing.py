@@ -63,21 +63,26 @@ def coming(renewal: Renewal, arrivals: bool) -> list[Coming]:
     """Return the residents that a roll import adds; those on another community's roll are included only with
     `arrivals`.
     """
-    found = []
-    for one in renewal.comparison.new:
-        number = one.number or b""
+    incoming = []
+    for imported in renewal.comparison.new:
+        number = imported.number or b""
         person = renewal.persons.get(number)
-        there = renewal.elsewhere.get(person) if person else None
-        if there is None or arrivals:
-            found.append(Coming(one.line, number, person, there.entry_id if there else None))
-    return found
+        other_entry = renewal.elsewhere.get(person) if person else None
+        if other_entry is None or arrivals:
+            incoming.append(
+                Coming(imported.line, number, person, other_entry.entry_id if other_entry else None)
+            )
+    return incoming
 
 
 def newcomers(renewal: Renewal, arrivals: bool) -> list[Newcomer]:
     """Return the residents that a roll import adds, encrypted and ready to insert; those on another community's
     roll only with `arrivals`.
     """
-    return [newcomer(one, renewal.keys.get(one.person_id or 0)) for one in coming(renewal, arrivals)]
+    return [
+        newcomer(resident, renewal.keys.get(resident.person_id or 0))
+        for resident in coming(renewal, arrivals)
+    ]
 
 
 def newcomer(one: Coming, key: Key | None = None) -> Newcomer:
@@ -88,8 +93,8 @@ def newcomer(one: Coming, key: Key | None = None) -> Newcomer:
     line, person, leaves = one.line, one.person_id, one.leaves
     code = secrets.token_urlsafe(9)
     if person is not None:
-        new = sealed(key.wrapped, national_id=line.national_id, phone=line.phone) if key else ()
-        return Newcomer(line, code, person, leaves, secrets=new)
+        new_secrets = sealed(key.wrapped, national_id=line.national_id, phone=line.phone) if key else ()
+        return Newcomer(line, code, person, leaves, secrets=new_secrets)
     wrapped = queries.vault().new_key()
     return Newcomer(
         line,
@@ -103,25 +108,25 @@ def newcomer(one: Coming, key: Key | None = None) -> Newcomer:
 
 def mended(renewal: Renewal, some: Sequence[Changed] | None = None) -> list[Mended]:
     """Encrypt the new details of all changed residents, or only of `some`, skipping erased people."""
-    found = []
-    for one in (*renewal.comparison.changed, *renewal.comparison.older) if some is None else some:
-        if one.was.person_id not in renewal.keys:
+    corrections = []
+    for change in (*renewal.comparison.changed, *renewal.comparison.older) if some is None else some:
+        if change.was.person_id not in renewal.keys:
             continue
-        line, key = one.now.line, renewal.keys[one.was.person_id]
-        in_full = key.shown == one.was.name
-        new = {
-            "name": line.name if NAME in one.what else "",
-            "national_id": line.national_id if NUMBER in one.what or not one.was.part else "",
-            "phone": line.phone if PHONE in one.what else "",
+        line, key = change.now.line, renewal.keys[change.was.person_id]
+        in_full = key.shown == change.was.name
+        new_values = {
+            "name": line.name if NAME in change.what else "",
+            "national_id": line.national_id if NUMBER in change.what or not change.was.part else "",
+            "phone": line.phone if PHONE in change.what else "",
         }
-        found.append(
+        corrections.append(
             Mended(
-                one,
-                (line.name if in_full else public_name(line.name)) if NAME in one.what else "",
-                sealed(key.wrapped, **new),
+                change,
+                (line.name if in_full else public_name(line.name)) if NAME in change.what else "",
+                sealed(key.wrapped, **new_values),
             )
         )
-    return found
+    return corrections
 
 
 def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str = "") -> list[Secret]:
@@ -129,16 +134,16 @@ def sealed(wrapped: bytes, *, name: str = "", national_id: str = "", phone: str 
 
     An ID number is indexed in full but encrypted only in part.
     """
-    vault, found = queries.vault(), []
+    vault, encrypted = queries.vault(), []
     seal = vault.sealer(wrapped)
     if name:
-        found.append(Secret("name", seal("name", name), None))
+        encrypted.append(Secret("name", seal("name", name), None))
     if national_id:
         part = seal("national_id", part_of(national_id))
-        found.append(Secret("national_id", part, vault.index("national_id", national_id)))
+        encrypted.append(Secret("national_id", part, vault.index("national_id", national_id)))
     if phone:
-        found.append(Secret("phone", seal("phone", phone), vault.index("phone", phone)))
-    return found
+        encrypted.append(Secret("phone", seal("phone", phone), vault.index("phone", phone)))
+    return encrypted
 
 
 @dataclass(frozen=True, slots=True)

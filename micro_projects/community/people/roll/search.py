@@ -69,25 +69,39 @@ def several(place_id: int, typed: Sequence[str]) -> list[Found]:
     """Search a community's roll for each text in `typed` (full or partial ID number, phone, name or household);
     return the results in order. Four indexed queries in total.
     """
-    whole = _whole(place_id, typed)
-    asked = {line: [clue_rules.ways(word) for word in _words(line)] for line in typed if line not in whole}
-    wanted = {clue for ways in asked.values() for word in ways for way in word for clue in way.clues}
-    led = clues.leading_to(place_id, wanted, _MOST_ROWS * len(typed)) if wanted else {}
-    ids = whole | {line: _meant(ways, led) for line, ways in asked.items()}
-    looked_at = {one for line, some in ids.items() for one in _likeliest(some, asked.get(line, []), led)}
-    rows = _rows(RollEntry.id.in_(looked_at)) if looked_at else {}
+    exact_matches = _whole(place_id, typed)
+    partial_searches = {
+        line: [clue_rules.ways(word) for word in _words(line)] for line in typed if line not in exact_matches
+    }
+    keys = {
+        clue
+        for interpretations in partial_searches.values()
+        for word in interpretations
+        for interpretation in word
+        for clue in interpretation.clues
+    }
+    ids_by_key = clues.leading_to(place_id, keys, _MOST_ROWS * len(typed)) if keys else {}
+    ids = exact_matches | {
+        line: _meant(interpretations, ids_by_key) for line, interpretations in partial_searches.items()
+    }
+    candidate_ids = {
+        entry_id
+        for line, line_ids in ids.items()
+        for entry_id in _likeliest(line_ids, partial_searches.get(line, []), ids_by_key)
+    }
+    rows = _rows(RollEntry.id.in_(candidate_ids)) if candidate_ids else {}
     secrets = clues.opened([row[0].person_id for row in rows.values()])
-    found = []
+    results = []
     for line in typed:
-        ways, fitting = asked.get(line, []), []
-        for one in (one for one in rows if one in ids[line]):
-            known = clues.known(rows[one][0], secrets[rows[one][0].person_id])
-            if all(_fits(one, known, word, led) for word in ways):
-                fitting.append(_hit(rows[one], known))
-        more = len(fitting) > SHOWN or len(ids[line]) > LOOKED_AT
-        too_short = line in asked and (not all(ways or [[]]) or (more and not fitting))
-        found.append(Found(line, fitting[:SHOWN], more, too_short))
-    return found
+        interpretations, hits = partial_searches.get(line, []), []
+        for entry_id in (entry_id for entry_id in rows if entry_id in ids[line]):
+            details = clues.known(rows[entry_id][0], secrets[rows[entry_id][0].person_id])
+            if all(_fits(entry_id, details, word, ids_by_key) for word in interpretations):
+                hits.append(_hit(rows[entry_id], details))
+        more = len(hits) > SHOWN or len(ids[line]) > LOOKED_AT
+        too_short = line in partial_searches and (not all(interpretations or [[]]) or (more and not hits))
+        results.append(Found(line, hits[:SHOWN], more, too_short))
+    return results
 
 
 def by_number(place_id: int, typed: str) -> RollEntry | None:
@@ -100,50 +114,67 @@ def by_number(place_id: int, typed: str) -> RollEntry | None:
     return db.session.get_one(RollEntry, ids.pop()) if ids else None
 
 
-def _words(typed: str) -> list[str]:
+def _words(search_text: str) -> list[str]:
     """Split a search into at most six words, joining a number typed in groups (138 6796)."""
-    words = text.clean_line(typed).split()[:6]
+    words = text.clean_line(search_text).split()[:6]
     joined = "".join(words)
     return [joined] if len(joined) >= _NUMBER and joined[:-1].isdigit() else words
 
 
-def _meant(ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> set[int]:
-    """Return the ids of the roll entries that match every search word in at least one interpretation; `led` maps
+def _meant(interpretations: Sequence[Sequence[Way]], ids_by_key: Mapping[str, set[int]]) -> set[int]:
+    """Return the ids of the roll entries that match every search word in at least one interpretation; `ids_by_key` maps
     search keys to entry ids.
     """
-    each = [{one for way in word for one in _of_way(way, led)} for word in ways]
-    return set.intersection(*each) if each else set()
+    ids_per_word = [
+        {entry_id for interpretation in word for entry_id in _of_way(interpretation, ids_by_key)}
+        for word in interpretations
+    ]
+    return set.intersection(*ids_per_word) if ids_per_word else set()
 
 
-def _likeliest(ids: set[int], ways: Sequence[Sequence[Way]], led: Mapping[str, set[int]]) -> list[int]:
-    """Return up to `LOOKED_AT` of the candidate roll entry ids, those matching the most search keys first; `led`
+def _likeliest(
+    ids: set[int], interpretations: Sequence[Sequence[Way]], ids_by_key: Mapping[str, set[int]]
+) -> list[int]:
+    """Return up to `LOOKED_AT` of the candidate roll entry ids, those matching the most search keys first; `ids_by_key`
     maps keys to entry ids.
     """
-    behind = [led[clue] for word in ways for way in word for clue in way.clues]
-    return sorted(ids, key=lambda one: (-sum(one in some for some in behind), one))[:LOOKED_AT]
+    id_sets = [
+        ids_by_key[clue]
+        for word in interpretations
+        for interpretation in word
+        for clue in interpretation.clues
+    ]
+    return sorted(ids, key=lambda entry_id: (-sum(entry_id in id_set for id_set in id_sets), entry_id))[
+        :LOOKED_AT
+    ]
 
 
-def _of_way(way: Way, led: Mapping[str, set[int]]) -> set[int]:
-    """Return the ids of the roll entries that match all search keys of one interpretation of a word; `led` maps
+def _of_way(interpretation: Way, ids_by_key: Mapping[str, set[int]]) -> set[int]:
+    """Return the ids of the roll entries that match all search keys of one interpretation of a word; `ids_by_key` maps
     keys to entry ids.
     """
-    return set.intersection(*(led[clue] for clue in way.clues))
+    return set.intersection(*(ids_by_key[clue] for clue in interpretation.clues))
 
 
-def _fits(entry_id: int, known: Known, ways: Sequence[Way], led: Mapping[str, set[int]]) -> bool:
+def _fits(
+    entry_id: int, details: Known, interpretations: Sequence[Way], ids_by_key: Mapping[str, set[int]]
+) -> bool:
     """Return whether a roll entry matches any interpretation of a search word, both by its search keys and by its
     decrypted details.
     """
-    return any(all(entry_id in led[clue] for clue in way.clues) and way.fits(known) for way in ways)
+    return any(
+        all(entry_id in ids_by_key[clue] for clue in interpretation.clues) and interpretation.fits(details)
+        for interpretation in interpretations
+    )
 
 
-def _whole(place_id: int, typed: Iterable[str]) -> dict[str, set[int]]:
+def _whole(place_id: int, search_texts: Iterable[str]) -> dict[str, set[int]]:
     """Return the matching roll entry ids for each text that is a full ID or phone number."""
     vault, lines = queries.vault(), {}
-    for line in typed:
+    for line in search_texts:
         for kind in ("national_id", "phone"):
-            for one in {clue_rules.plain(line), line.strip()}:
-                lines[vault.index(kind, one)] = line
+            for spelling in {clue_rules.plain(line), line.strip()}:
+                lines[vault.index(kind, spelling)] = line
     query = (
         select(PersonSecret.blind_index, RollEntry.id)
         .join(RollEntry, RollEntry.person_id == PersonSecret.person_id)
@@ -154,17 +185,17 @@ def _whole(place_id: int, typed: Iterable[str]) -> dict[str, set[int]]:
             RollEntry.removed_at.is_(None),
         )
     )
-    found: dict[str, set[int]] = defaultdict(set)
+    ids_by_text: dict[str, set[int]] = defaultdict(set)
     for index, entry_id in db.session.execute(query.limit(SHOWN * len(lines))):
-        found[lines[index or b""]].add(entry_id)
-    return dict(found)
+        ids_by_text[lines[index or b""]].add(entry_id)
+    return dict(ids_by_text)
 
 
 def listed(place_id: int, code: str) -> Hit:
     """Return a current roll entry, by code, as a search result. Raises `Refused` (404) if there is none."""
-    found = of_codes(place_id, [code])
-    require(found, NO_ENTRY)
-    return found[0]
+    hits = of_codes(place_id, [code])
+    require(hits, NO_ENTRY)
+    return hits[0]
 
 
 def of_codes(place_id: int, codes: Collection[str]) -> list[Hit]:
@@ -177,8 +208,8 @@ def of_codes(place_id: int, codes: Collection[str]) -> list[Hit]:
 _Row = tuple[RollEntry, Person, str | None, str | None]
 
 
-def _rows(wanted: ColumnElement[bool]) -> dict[int, _Row]:
-    """Return (entry, person, login, grid name) by id for the current roll entries that match `wanted`, in
+def _rows(condition: ColumnElement[bool]) -> dict[int, _Row]:
+    """Return (entry, person, login, grid name) by id for the current roll entries that match `condition`, in
     door-to-door order.
     """
     query = (
@@ -186,14 +217,14 @@ def _rows(wanted: ColumnElement[bool]) -> dict[int, _Row]:
         .join(Person, Person.id == RollEntry.person_id)
         .outerjoin(Account, (Account.person_id == RollEntry.person_id) & (Account.password_hash != ""))
         .outerjoin(Place, Place.id == RollEntry.grid_id)
-        .where(wanted, RollEntry.removed_at.is_(None))
+        .where(condition, RollEntry.removed_at.is_(None))
     )
     rows = sorted(db.session.execute(query), key=lambda row: (door_order(row[0].household), row[0].id))
     return {row[0].id: (row[0], row[1], row[2], row[3]) for row in rows}
 
 
-def _hit(row: _Row, known: Known) -> Hit:
+def _hit(row: _Row, details: Known) -> Hit:
     """Build a masked search result from a row and its decrypted details."""
     entry, person, login, grid = row
-    phone = clue_rules.plain(known.phone)[-4:]
-    return Hit(entry, person.public_name, person.token, login, grid, known.born, known.tail, phone)
+    phone = clue_rules.plain(details.phone)[-4:]
+    return Hit(entry, person.public_name, person.token, login, grid, details.born, details.tail, phone)

@@ -49,9 +49,9 @@ def roll(place: str) -> Any:
 @allow("people.roll")
 def roll_sample(place: str) -> Any:
     """Download the CSV template for a roll import."""
-    answer = Response("\ufeff" + roll_file.SAMPLE, mimetype="text/csv")
-    save_as(answer, "roll.csv")
-    return answer
+    response = Response("\ufeff" + roll_file.SAMPLE, mimetype="text/csv")
+    save_as(response, "roll.csv")
+    return response
 
 
 def kept_by_me(code: str) -> Place:

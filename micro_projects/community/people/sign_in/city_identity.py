@@ -57,7 +57,7 @@ def _claims(client: Any, settings: Any) -> dict[str, Any]:
         metadata["issuer"].rstrip("/") == settings.oidc_issuer, "the provider's issuer is not OIDC_ISSUER"
     )
     offered = metadata.get("token_endpoint_auth_methods_supported") or _AUTH_METHODS
-    method = next((one for one in _AUTH_METHODS if one in offered), None)
+    method = next((candidate for candidate in _AUTH_METHODS if candidate in offered), None)
     _expect(method, "the provider offers neither client_secret_basic nor client_secret_post")
     client.client_kwargs["token_endpoint_auth_method"] = method
     expected = {
@@ -68,20 +68,20 @@ def _claims(client: Any, settings: Any) -> dict[str, Any]:
     claims = dict(token.get("userinfo") or {})
     _expect(claims.get("sub"), "the provider sent no ID token")
     if settings.oidc_claim not in claims and "userinfo_endpoint" in metadata:
-        more = client.userinfo(token=token)
-        _expect(more.get("sub") == claims["sub"], "userinfo and the ID token name different subjects")
-        claims |= more
+        userinfo = client.userinfo(token=token)
+        _expect(userinfo.get("sub") == claims["sub"], "userinfo and the ID token name different subjects")
+        claims |= userinfo
     return claims
 
 
 def _client() -> Any:
     """Return the cached Authlib client. Raises `Refused` (404) if no provider is configured."""
-    settings, kept = current_app.extensions["settings"], current_app.extensions
+    settings, extensions = current_app.extensions["settings"], current_app.extensions
     require(settings.oidc_issuer, NOT_SET)
-    if "city_identity" not in kept:
+    if "city_identity" not in extensions:
         from authlib.integrations.flask_client import OAuth  # slow to import, and only needed with OIDC
 
-        kept["city_identity"] = OAuth(current_app._get_current_object()).register(  # type: ignore[attr-defined]
+        extensions["city_identity"] = OAuth(current_app._get_current_object()).register(  # type: ignore[attr-defined]
             "city",
             client_id=settings.oidc_client_id,
             client_secret=settings.oidc_client_secret,
@@ -92,11 +92,11 @@ def _client() -> Any:
                 "default_timeout": SECONDS,
             },
         )
-    return kept["city_identity"]
+    return extensions["city_identity"]
 
 
-def _asked(ask: Callable[[], T]) -> T:
-    """Call the single sign-on provider through `ask` and return the result, turning provider and protocol errors
+def _asked(call: Callable[[], T]) -> T:
+    """Call the single sign-on provider through `call` and return the result, turning provider and protocol errors
     into `Refused` (502).
     """
     from authlib.common.errors import AuthlibBaseError
@@ -104,10 +104,10 @@ def _asked(ask: Callable[[], T]) -> T:
     from requests import RequestException
 
     try:
-        return ask()
-    except (AuthlibBaseError, JoseError, RequestException, KeyError, ValueError) as wrong:
-        current_app.logger.warning("city identity: %s", _describe_error(wrong))
-        raise Refused(NOT_DONE) from wrong
+        return call()
+    except (AuthlibBaseError, JoseError, RequestException, KeyError, ValueError) as error:
+        current_app.logger.warning("city identity: %s", _describe_error(error))
+        raise Refused(NOT_DONE) from error
 
 
 def _expect(condition: object, cause: str) -> None:
@@ -128,5 +128,5 @@ def _describe_error(error: Exception) -> str:
         error.args[0] if isinstance(error, KeyError) else None,
         getattr(getattr(error, "response", None), "status_code", None),
     )
-    codes = [str(one) for one in details if one and re.fullmatch(r"[a-z_]{1,40}|\d{3}", str(one))]
+    codes = [str(detail) for detail in details if detail and re.fullmatch(r"[a-z_]{1,40}|\d{3}", str(detail))]
     return " ".join([type(error).__name__, *codes])

@@ -43,8 +43,8 @@ def _without_offices(actor: Actor) -> Actor:
     """Return the actor with the roles that need two-step verification moved to `resting`."""
     return replace(
         actor,
-        holdings=tuple(h for h in actor.holdings if h.role not in OFFICES),
-        resting=tuple(h for h in actor.holdings if h.role in OFFICES),
+        holdings=tuple(holding for holding in actor.holdings if holding.role not in OFFICES),
+        resting=tuple(holding for holding in actor.holdings if holding.role in OFFICES),
     )
 
 
@@ -54,11 +54,16 @@ def load(session_id: str) -> SignedIn | None:
     if parse_integer(person_id) is None or parse_integer(epoch) is None:
         return None
     at = now()
-    acts = has_request_context() and request.method == "POST"
-    actor, since = queries.signed_in(int(person_id), int(epoch), at, alone=acts), int(two_steps or 0) or None
-    if actor is None or (since and _asked_of(actor) and at.timestamp() - since > WORKING_DAY.total_seconds()):
+    is_post = has_request_context() and request.method == "POST"
+    actor, verified_at = (
+        queries.signed_in(int(person_id), int(epoch), at, alone=is_post),
+        int(two_steps or 0) or None,
+    )
+    if actor is None or (
+        verified_at and _asked_of(actor) and at.timestamp() - verified_at > WORKING_DAY.total_seconds()
+    ):
         return None
-    return SignedIn(actor, int(epoch), since)
+    return SignedIn(actor, int(epoch), verified_at)
 
 
 def named() -> tuple[int, int] | None:

@@ -35,16 +35,18 @@ def send_code(by: Actor, phone: str, address: str, now: datetime, person_id: int
     """
     permit(by, "people.sign_in", 0, "")
     people = [person_id] if person_id else list_people_by_phone(phone)
-    recipient = next((one for one in people if _find_access(one, now) is not None), None)
+    recipient = next(
+        (candidate_id for candidate_id in people if _find_access(candidate_id, now) is not None), None
+    )
     earlier = _list_codes(phone)
     just_sent = earlier and now - earlier[0].at < rules.PAUSE and earlier[0].attempts < rules.MAX_ATTEMPTS
     if just_sent and (earlier[0].mac or not recipient):  # a double click
         return
     # A newcomer who tried to sign in a moment before registering was sent nothing, and need not wait.
-    _count_request([one.at for one in earlier[1 if just_sent else 0 :]], address, now)
+    _count_request([earlier_code.at for earlier_code in earlier[1 if just_sent else 0 :]], address, now)
     code = f"{secrets.randbelow(1_000_000):06d}"
-    old = select(SmsCode.id).where(SmsCode.at < now - rules.DAY).limit(FORGOTTEN)
-    db.session.execute(delete(SmsCode).where(SmsCode.id.in_(old)))
+    expired = select(SmsCode.id).where(SmsCode.at < now - rules.DAY).limit(FORGOTTEN)
+    db.session.execute(delete(SmsCode).where(SmsCode.id.in_(expired)))
     db.session.add(
         SmsCode(phone_index=_hash(phone), mac=_hash(phone, code) if recipient else None, at=now, attempts=0)
     )
@@ -71,7 +73,7 @@ def redeem_code(
     if len(people) > 1:
         if not identity:
             return rules.SHARED
-        people = [one for one in people if _is_identified(one, identity)]
+        people = [candidate_id for candidate_id in people if _is_identified(candidate_id, identity)]
     access = _find_access(people[0], now) if len(people) == 1 else None
     if access is None:
         newest.attempts += 1
@@ -90,9 +92,14 @@ def _find_access(person_id: int, now: datetime) -> Account | Activation | None:
     if account is not None and account.closed_at:
         return None
     # Templates cannot carry an activation code, so proof of the phone that it was meant for stands in for it.
-    sent = activations.last_code(person_id) if current_app.extensions["settings"].sms_provider else None
-    if sent and sent.channel == "sms" and not (sent.used_at or sent.ended_at) and now < sent.expires_at:
-        return sent
+    activation = activations.last_code(person_id) if current_app.extensions["settings"].sms_provider else None
+    if (
+        activation
+        and activation.channel == "sms"
+        and not (activation.used_at or activation.ended_at)
+        and now < activation.expires_at
+    ):
+        return activation
     if account is None or not account.password_hash or find_recent_phone_change(person_id, now):
         return None
     ties = activations.ties([person_id], now)[person_id]
@@ -106,15 +113,15 @@ def _is_identified(person_id: int, identity: str) -> bool:
     return compact(queries.secret(person_id, "name") or "") == compact(identity)
 
 
-def _count_request(sent: Sequence[datetime], address: str, now: datetime) -> None:
+def _count_request(sent_times: Sequence[datetime], address: str, now: datetime) -> None:
     """Record a request. Raises `Refused` (429) over the limits of the number, the IP address or the site."""
     limits = {f"sms|{address}": rules.PER_ADDRESS, "sms": rules.IN_TOTAL}
-    keys = {queries.vault().index("attempt", key): most for key, most in limits.items()}
+    keys = {queries.vault().index("attempt", key): limit for key, limit in limits.items()}
     minutes = max(
-        rules.compute_send_wait(sent, now),
+        rules.compute_send_wait(sent_times, now),
         *(
-            compute_wait_minutes(queries.attempts([key], now - WINDOW), now, most)
-            for key, most in keys.items()
+            compute_wait_minutes(queries.attempts([key], now - WINDOW), now, limit)
+            for key, limit in keys.items()
         ),
     )
     require(minutes == 0, rules.TOO_MANY, minutes=minutes)

@@ -37,5 +37,5 @@ NOT_ELIGIBLE = Refusal(
 
 def compute_send_wait(sent: Sequence[datetime], now: datetime) -> int:
     """Return the minutes until a number may get another code; `sent` are its earlier ones, newest first."""
-    free_at = [sent[most - 1] + period for period, most in SEND_LIMITS.items() if len(sent) >= most]
+    free_at = [sent[limit - 1] + period for period, limit in SEND_LIMITS.items() if len(sent) >= limit]
     return ceil((max([now, *free_at]) - now).total_seconds() / 60)

@@ -31,15 +31,15 @@ def set_up(by: Actor, secret: str, typed: str, now: datetime, real: datetime | N
     require(step is not None, rules.WRONG_CODE)
     db.session.get_one(Account, by.id).epoch += 1
     forget(by.id)
-    spare = rules.spare_codes()
+    recovery_codes = rules.spare_codes()
     _keep(by.id, SECRET, secret)
     _keep(by.id, LAST, str(step))
     db.session.add_all(
-        PersonSecret(person_id=by.id, kind=f"{SPARE}_{n}", blind_index=_index(code))
-        for n, code in enumerate(spare)
+        PersonSecret(person_id=by.id, kind=f"{SPARE}_{index}", blind_index=_index(code))
+        for index, code in enumerate(recovery_codes)
     )
     journal.write_audit_entry(by, "people.two_step", None, now)
-    return spare
+    return recovery_codes
 
 
 def stop(by: Actor, now: datetime) -> None:
@@ -62,12 +62,12 @@ def fits(person_id: int, typed: str, now: datetime) -> bool:
         db.session.execute(_own(person_id, PersonSecret.kind == LAST))
         _keep(person_id, LAST, str(step))
         return True
-    spare = select(PersonSecret).where(
+    recovery_query = select(PersonSecret).where(
         PersonSecret.person_id == person_id,
         PersonSecret.kind.startswith(f"{SPARE}_"),
         PersonSecret.blind_index == _index(typed),
     )
-    row = db.session.scalar(spare)
+    row = db.session.scalar(recovery_query)
     if row is not None:
         db.session.delete(row)
     return row is not None
@@ -78,9 +78,9 @@ def forget(person_id: int) -> None:
     db.session.execute(_own(person_id, PersonSecret.kind.startswith(SECRET)))
 
 
-def _own(person_id: int, which: ColumnElement[bool]) -> Delete:
-    """Return a DELETE of the person's secrets that match `which`."""
-    return delete(PersonSecret).where(PersonSecret.person_id == person_id, which)
+def _own(person_id: int, condition: ColumnElement[bool]) -> Delete:
+    """Return a DELETE of the person's secrets that match `condition`."""
+    return delete(PersonSecret).where(PersonSecret.person_id == person_id, condition)
 
 
 def _keep(person_id: int, kind: str, value: str) -> None:
@@ -92,6 +92,6 @@ def _keep(person_id: int, kind: str, value: str) -> None:
     db.session.flush()
 
 
-def _index(spare: str) -> bytes:
+def _index(code: str) -> bytes:
     """Return the keyed hash of a recovery code."""
-    return queries.vault().index(SPARE, base32.normalize_code(spare))
+    return queries.vault().index(SPARE, base32.normalize_code(code))

@@ -59,10 +59,12 @@ def code(secret: str, step: int) -> str:
 
 def step_of(secret: str, typed: str, now: datetime) -> int | None:
     """Return the time step within `DRIFT` of `now` whose code equals `typed`, or None."""
-    present = int(now.timestamp()) // SECONDS
-    plain = base32.normalize_code(typed).encode()
-    steps = range(present - DRIFT, present + DRIFT + 1)
-    return next((step for step in steps if hmac.compare_digest(code(secret, step).encode(), plain)), None)
+    current_step = int(now.timestamp()) // SECONDS
+    normalized = base32.normalize_code(typed).encode()
+    steps = range(current_step - DRIFT, current_step + DRIFT + 1)
+    return next(
+        (step for step in steps if hmac.compare_digest(code(secret, step).encode(), normalized)), None
+    )
 
 
 def spare_codes() -> list[str]:

@@ -79,8 +79,10 @@ def enter(account: Account, next_page: str, two_steps: int | None = None) -> Any
     signed_in = let_in(account, two_steps)
     if signed_in.held_back:
         return redirect(url_for("people.two_step"), 303)
-    begins = next(filter(None, people_hooks.suggest_start_page.emit(signed_in.actor)), url_for("front.desk"))
-    return redirect(same_site(next_page, begins), 303)
+    start_page = next(
+        filter(None, people_hooks.suggest_start_page.emit(signed_in.actor)), url_for("front.desk")
+    )
+    return redirect(same_site(next_page, start_page), 303)
 
 
 def let_in(account: Account, two_steps: int | None = None) -> SignedIn:
@@ -133,7 +135,7 @@ def _half_way() -> Account | None:
     return account if now() - datetime.fromisoformat(since) <= rules.HALF_WAY else None
 
 
-def _checked(person_id: int, typed: str) -> int:
+def _checked(person_id: int, code: str) -> int:
     """Verify a two-step code and return the Unix time.
 
     Raises `Refused` if it is wrong, which is recorded, or rate-limited.
@@ -141,11 +143,11 @@ def _checked(person_id: int, typed: str) -> int:
     key = queries.vault().index("attempt", f"code|{person_id}")
     with begin_attempt() as at:
         minutes = compute_wait_minutes(queries.attempts([key], at - WINDOW), at, rules.TRIES)
-        right = not minutes and steps.fits(person_id, typed, real_now())
-        if not minutes and not right:
+        is_correct = not minutes and steps.fits(person_id, code, real_now())
+        if not minutes and not is_correct:
             actions.record_attempts([key], at)
     require(not minutes, WAIT, minutes=minutes)
-    require(right, rules.WRONG_CODE)
+    require(is_correct, rules.WRONG_CODE)
     return int(at.timestamp())
 
 
@@ -158,17 +160,19 @@ def two_step() -> Any:
         form.secret.data = rules.fresh_secret()
     account = db.session.get_one(Account, get_actor().id)
     if form.validate_on_submit():
-        if wrong := not_own_password(account, form.password.data):
-            form.password.errors = wrong
+        if errors := not_own_password(account, form.password.data):
+            form.password.errors = errors
         else:
             try:
                 with begin_write() as at:
-                    spare = steps.set_up(get_actor(), form.secret.data, form.code.data, at, real_now())
+                    recovery_codes = steps.set_up(
+                        get_actor(), form.secret.data, form.code.data, at, real_now()
+                    )
             except Refused as refused:
                 form.code.errors = format_refusal_lines(refused)
             else:
                 login_user(SignedIn(current_user.full, account.epoch, int(at.timestamp())))
-                store_secret(url_for("people.spare_codes"), spare, at)
+                store_secret(url_for("people.spare_codes"), recovery_codes, at)
                 return redirect(url_for("people.spare_codes"), 303) if by_browser() else spare_codes()
     issuer = urlsplit(readable(current_app.extensions["settings"].base_url)).hostname or ""
     page = render_template(

@@ -37,7 +37,9 @@ def find_account(openid: str) -> Account | None:
     )
     accounts = db.session.scalars(query).all()
     # The index ignores case; OpenIDs do not.
-    return next((one for one in accounts if queries.secret(one.person_id, "wechat") == openid), None)
+    return next(
+        (account for account in accounts if queries.secret(account.person_id, "wechat") == openid), None
+    )
 
 
 def link_wechat(by: Actor, openid: str, now: datetime) -> None:

@@ -30,11 +30,11 @@ def excuse(by: Actor, session: CouncilSession, people: Sequence[int], now: datet
     """
     permit(by, "session.excuse", session.place_id, session.path)
     _require_may(by, session, people)
-    hall = halls.load_session_state(session)
+    session_state = halls.load_session_state(session)
     for person in dict.fromkeys(people):
-        require(person in hall.names, refusals.NO_SUCH_MEMBER)
-        require(person not in hall.here, refusals.ALREADY_HERE)
-        if person not in hall.excused:
+        require(person in session_state.names, refusals.NO_SUCH_MEMBER)
+        require(person not in session_state.here, refusals.ALREADY_HERE)
+        if person not in session_state.excused:
             db.session.add(Apology(session_id=session.id, person_id=person, at=now, entered_by=by.id))
             journal.write_audit_entry(by, "session.excuse", session.ref, now, person=person)
 

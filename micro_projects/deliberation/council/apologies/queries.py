@@ -28,5 +28,9 @@ class Expected(NamedTuple):
 
 def expected(hall: SessionState) -> Expected:
     """Return the attendance forecast, assuming that every member who is not excused attends."""
-    away = [m for m in hall.members if m.person_id in hall.excused and m.person_id not in hall.here]
+    away = [
+        member
+        for member in hall.members
+        if member.person_id in hall.excused and member.person_id not in hall.here
+    ]
     return Expected(away, len(hall.members) - len(away), hall.count().needed)

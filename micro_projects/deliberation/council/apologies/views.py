@@ -20,8 +20,8 @@ from micro_projects.web.transactions import begin_write
 def excuse(code: str) -> Any:
     """Record or withdraw an apology for absence, for the current member or the members the chair selected."""
     session = queries.session(code)
-    people, own = ticked_or_me(session)
-    do = apology_actions.come_after_all if "after_all" in request.form else apology_actions.excuse
+    people, for_self = ticked_or_me(session)
+    action = apology_actions.come_after_all if "after_all" in request.form else apology_actions.excuse
     with begin_write() as at:
-        do(get_actor(), session, people, at)
-    return back(code, own)
+        action(get_actor(), session, people, at)
+    return back(code, for_self)

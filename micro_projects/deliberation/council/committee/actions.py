@@ -60,12 +60,14 @@ def draft(
     """
     permit(by, "committee.draft", place.id, place.path)
     today = now.astimezone(ZONE).date()
-    chosen, allowed = sorted(set(members)), sorted(set(purposes))
+    member_ids, allowed = sorted(set(members)), sorted(set(purposes))
     require(committee_queries.drafted(place.id) is None, committee_rules.DRAFT_WAITS)
-    in_office = {m.person_id for m in queries.members(place.id, today)}
-    fits = committee_rules.FEWEST <= len(chosen) <= committee_rules.MOST and set(chosen) <= in_office
+    in_office = {member.person_id for member in queries.members(place.id, today)}
+    is_valid_size = (
+        committee_rules.FEWEST <= len(member_ids) <= committee_rules.MOST and set(member_ids) <= in_office
+    )
     size = {"fewest": committee_rules.FEWEST, "most": committee_rules.MOST}
-    require(fits, committee_rules.WRONG_SIZE, **size)
+    require(is_valid_size, committee_rules.WRONG_SIZE, **size)
     require(allowed and set(allowed) <= MAY.keys(), committee_rules.NO_PURPOSE)
     require(until_on > today, committee_rules.WRONG_UNTIL)
     number = committee_queries.next_number(place.code, today.year)
@@ -83,32 +85,32 @@ def draft(
     )
     db.session.add(row)
     db.session.flush()
-    db.session.add_all(CommitteeMember(committee_id=row.id, person_id=one) for one in chosen)
-    db.session.add_all(CommitteePurpose(committee_id=row.id, purpose=one) for one in allowed)
+    db.session.add_all(CommitteeMember(committee_id=row.id, person_id=person_id) for person_id in member_ids)
+    db.session.add_all(CommitteePurpose(committee_id=row.id, purpose=purpose) for purpose in allowed)
     db.session.flush()
-    journal.write_audit_entry(by, "committee.draft", row.ref, now, members=len(chosen))
+    journal.write_audit_entry(by, "committee.draft", row.ref, now, members=len(member_ids))
     return row
 
 
 def withdraw(by: Actor, place: Place, now: datetime) -> None:
     """Withdraw the community's pending committee draft. Raises `Refused` (404) if there is none."""
     permit(by, "committee.draft", place.id, place.path)
-    waiting = require_found(committee_queries.drafted(place.id), committee_rules.NO_DRAFT)
-    journal.apply_transition(waiting.row, COMMITTEE, "drop", by=by, at=now)
+    drafted = require_found(committee_queries.drafted(place.id), committee_rules.NO_DRAFT)
+    journal.apply_transition(drafted.row, COMMITTEE, "drop", by=by, at=now)
 
 
 def set_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return the agenda entry for the community's pending committee draft, or an empty list."""
-    waiting = committee_queries.drafted(place_id)
-    if waiting is None:
+    drafted = committee_queries.drafted(place_id)
+    if drafted is None:
         return []
-    row = waiting.row
+    row = drafted.row
     text = build_message(
         SET_TEXT,
-        n=len(waiting.members),
-        names="、".join(_names(waiting, now)),
+        n=len(drafted.members),
+        names="、".join(_names(drafted, now)),
         until={"day": row.until_on.isoformat()},
-        may="、".join(MAY[one] for one in waiting.purposes),
+        may="、".join(MAY[purpose] for purpose in drafted.purposes),
         limit=row.amount_limit,
     )
     return [AgendaDue(Subject(row.KIND, row.id), row.code, build_message(SET_TITLE, code=row.code), text)]
@@ -124,38 +126,38 @@ def set_decided(subject_id: int, choice: str, by: Actor, now: datetime) -> None:
     """Apply the council's vote on a committee draft: if carried it replaces the current committee, else it is
     dropped.
     """
-    waiting = committee_queries.one(subject_id)
-    row = waiting.row
+    drafted = committee_queries.one(subject_id)
+    row = drafted.row
     if choice != "carry":
         journal.apply_transition(row, COMMITTEE, "drop", by=by, at=now)
         return
-    old = committee_queries.standing(row.place_id)
-    if old is not None:
-        journal.apply_transition(old, COMMITTEE, "replace", by=by, at=now)
-        _call_off(old, by, now)
+    previous = committee_queries.standing(row.place_id)
+    if previous is not None:
+        journal.apply_transition(previous, COMMITTEE, "replace", by=by, at=now)
+        _call_off(previous, by, now)
     journal.apply_transition(row, COMMITTEE, "set", by=by, at=now)
-    _disclose(waiting, now)
+    _disclose(drafted, now)
 
 
-def _call_off(old: StandingCommittee, by: Actor, now: datetime) -> None:
+def _call_off(committee: StandingCommittee, by: Actor, now: datetime) -> None:
     """Cancel the future sessions of a replaced committee. One that has already begun can no longer call a vote."""
-    for session, _ in committee_queries.sessions(old.place_id):
-        if session.committee_id == old.id and session.state == "convened" and now < session.starts_at:
+    for session, _ in committee_queries.sessions(committee.place_id):
+        if session.committee_id == committee.id and session.state == "convened" and now < session.starts_at:
             convening_actions.call_off(by, session, REPLACED, now)
 
 
-def _disclose(set_: Committee, now: datetime) -> None:
+def _disclose(committee: Committee, now: datetime) -> None:
     """Publish the standing committee's members, mandate and term in the public log."""
-    row = set_.row
+    row = committee.row
     disclose_about(
         row,
         "committee.set",
-        build_message(DISCLOSED, n=len(set_.members), until={"day": row.until_on.isoformat()}),
+        build_message(DISCLOSED, n=len(committee.members), until={"day": row.until_on.isoformat()}),
         at=now,
         facts={
             "limit": row.amount_limit.fen,
-            "members": [mark_person_name(name) for name in _names(set_, now)],
-            "purposes": [{"purpose": one} for one in set_.purposes],
+            "members": [mark_person_name(name) for name in _names(committee, now)],
+            "purposes": [{"purpose": purpose} for purpose in committee.purposes],
             "until_on": row.until_on.isoformat(),
         },
     )
@@ -163,16 +165,16 @@ def _disclose(set_: Committee, now: datetime) -> None:
 
 def report_due(place_id: int, now: datetime) -> list[AgendaDue]:
     """Return an agenda entry for each committee session whose decisions have not yet been reported to the council."""
-    waiting = committee_queries.unreported(place_id)
-    decided = committee_queries.results([s.id for s in waiting])
+    unreported = committee_queries.unreported(place_id)
+    results = committee_queries.results([session.id for session in unreported])
     return [
         AgendaDue(
-            Subject(CouncilSession.KIND, s.id),
-            s.code,
-            build_message(REPORT_TITLE, code=s.code),
-            build_message(REPORT_TEXT, code=s.code, results=_results(decided.get(s.id, []))),
+            Subject(CouncilSession.KIND, session.id),
+            session.code,
+            build_message(REPORT_TITLE, code=session.code),
+            build_message(REPORT_TEXT, code=session.code, results=_results(results.get(session.id, []))),
         )
-        for s in waiting
+        for session in unreported
     ]
 
 

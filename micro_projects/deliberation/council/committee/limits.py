@@ -31,11 +31,15 @@ def within(committee: Committee, asked: Sequence[tuple[str, int | None]]) -> lis
     for purpose in sorted(
         {purpose for purpose, _ in asked if council_hooks.get_motion_amounts.is_implemented(purpose)}
     ):
-        ids = [subject_id for one, subject_id in asked if one == purpose and subject_id is not None]
-        moved = council_hooks.get_motion_amounts(purpose, ids)
-        amounts |= {(purpose, subject_id): amount for subject_id, amount in moved.items()}
+        ids = [
+            subject_id
+            for item_purpose, subject_id in asked
+            if item_purpose == purpose and subject_id is not None
+        ]
+        purpose_amounts = council_hooks.get_motion_amounts(purpose, ids)
+        amounts |= {(purpose, subject_id): amount for subject_id, amount in purpose_amounts.items()}
     purposes, limit = committee.purposes, committee.row.amount_limit
-    return [committee_rules.may_decide(purposes, limit, one[0], amounts.get(one)) for one in asked]
+    return [committee_rules.may_decide(purposes, limit, item[0], amounts.get(item)) for item in asked]
 
 
 def require_within(session: CouncilSession, asked: Sequence[tuple[str, int | None]]) -> None:
@@ -52,8 +56,10 @@ def takes_topics(session: CouncilSession) -> bool:
 
 def was_replaced(session: CouncilSession) -> bool:
     """Return whether the session belongs to a standing committee that is no longer in force."""
-    own = session.committee_id
-    return own is not None and db.session.get_one(StandingCommittee, own).state != "in_force"
+    committee_id = session.committee_id
+    return (
+        committee_id is not None and db.session.get_one(StandingCommittee, committee_id).state != "in_force"
+    )
 
 
 def require_runs(session: CouncilSession, on: date) -> None:

@@ -39,26 +39,28 @@ class Committee(NamedTuple):
 def _of(rows: Sequence[StandingCommittee]) -> list[Committee]:
     """Load the members and purposes of these committees, in two queries."""
     ids = [row.id for row in rows]
-    named = (
+    member_query = (
         select(CommitteeMember.committee_id, Person.id, Person.public_name)
         .join(Person, Person.id == CommitteeMember.person_id)
         .where(CommitteeMember.committee_id.in_(ids))
         .order_by(CommitteeMember.person_id)
     )
-    may = select(CommitteePurpose).where(CommitteePurpose.committee_id.in_(ids))
-    whole = {row.id: Committee(row, {}, []) for row in rows}
+    purpose_query = select(CommitteePurpose).where(CommitteePurpose.committee_id.in_(ids))
+    by_id = {row.id: Committee(row, {}, []) for row in rows}
     if ids:
-        for committee_id, person_id, name in db.session.execute(named):
-            whole[committee_id].members[person_id] = name
-        for one in db.session.scalars(may.order_by(CommitteePurpose.purpose)):
-            whole[one.committee_id].purposes.append(one.purpose)
-    return list(whole.values())
+        for committee_id, person_id, name in db.session.execute(member_query):
+            by_id[committee_id].members[person_id] = name
+        for mandate in db.session.scalars(purpose_query.order_by(CommitteePurpose.purpose)):
+            by_id[mandate.committee_id].purposes.append(mandate.purpose)
+    return list(by_id.values())
 
 
 def as_named(committee: Committee, members: Sequence[Member]) -> Committee:
     """Return the committee with member names taken from `members`, which distinguishes people of the same name."""
-    names = {m.person_id: m.name for m in members}
-    return committee._replace(members={p: names.get(p, name) for p, name in committee.members.items()})
+    names = {member.person_id: member.name for member in members}
+    return committee._replace(
+        members={person_id: names.get(person_id, name) for person_id, name in committee.members.items()}
+    )
 
 
 def all_of(place_id: int) -> list[Committee]:
@@ -85,8 +87,8 @@ def _rows(place_id: int, state: str) -> Select[StandingCommittee]:
 
 def in_force(place_id: int, on: date) -> Committee | None:
     """Return the community's standing committee if its term covers the date `on`, otherwise None."""
-    there = _in_state(place_id, "in_force")
-    return there if there and runs(there.row.until_on, on) else None
+    committee = _in_state(place_id, "in_force")
+    return committee if committee and runs(committee.row.until_on, on) else None
 
 
 def drafted(place_id: int) -> Committee | None:
@@ -99,8 +101,8 @@ def standing(place_id: int) -> StandingCommittee | None:
 
     A new committee replaces it.
     """
-    there = _in_state(place_id, "in_force")
-    return there.row if there else None
+    committee = _in_state(place_id, "in_force")
+    return committee.row if committee else None
 
 
 def one(committee_id: int) -> Committee:

@@ -32,12 +32,16 @@ def committee(place: str) -> Any:
     """Show a community's standing committee: members, mandate, sessions and any pending draft."""
     community = places.community(place)
     members = queries.members(community.id, today())
-    every = [committee_queries.as_named(one, members) for one in committee_queries.all_of(community.id)]
-    current = next((c for c in every if c.row.state == "in_force"), None)
+    committees = [
+        committee_queries.as_named(candidate, members) for candidate in committee_queries.all_of(community.id)
+    ]
+    current = next((candidate for candidate in committees if candidate.row.state == "in_force"), None)
     if current is not None:  # leaving the council also ends committee membership
-        still = {m.person_id: m.name for m in members if m.person_id in current.members}
-        current = current._replace(members=still)
-    draft = next((c for c in every if c.row.state == "drafted"), None)
+        sitting_members = {
+            member.person_id: member.name for member in members if member.person_id in current.members
+        }
+        current = current._replace(members=sitting_members)
+    draft = next((candidate for candidate in committees if candidate.row.state == "drafted"), None)
     if draft is not None:
         record_version(draft.row.id)
     return render_template(
@@ -45,10 +49,10 @@ def committee(place: str) -> Any:
         place=community,
         current=current,
         draft=draft,
-        earlier=[c for c in every if c.row.state in ("replaced", "dropped")],
+        earlier=[candidate for candidate in committees if candidate.row.state in ("replaced", "dropped")],
         running=current is not None and committee_rules.runs(current.row.until_on, today()),
         sessions=committee_queries.sessions(community.id),
-        unreported={one.id for one in committee_queries.unreported(community.id)},
+        unreported={session.id for session in committee_queries.unreported(community.id)},
         most=committee_queries.MOST_SESSIONS,
         words=committee_rules.MAY,
         states=committee_rules.COMMITTEE_STATES,
@@ -62,14 +66,17 @@ def draft_committee(place: str) -> Any:
     """Show or submit the form for drafting a standing committee."""
     community, form = places.community(place), DraftCommittee()
     require(may(get_actor(), "committee.draft", community.id, community.path), NOT_ALLOWED)
-    listed = {m.token: m for m in queries.members(community.id, today())}
-    form.members.choices = [SelectChoice(t, f"{m.name}（{m.seat}）") for t, m in listed.items()]
+    by_token = {member.token: member for member in queries.members(community.id, today())}
+    form.members.choices = [
+        SelectChoice(member_token, f"{member.name}（{member.seat}）")
+        for member_token, member in by_token.items()
+    ]
     return handle_form(
         form,
         lambda at: committee_actions.draft(
             get_actor(),
             community,
-            [listed[token].person_id for token in form.members.data or ()],
+            [by_token[token].person_id for token in form.members.data or ()],
             form.purposes.data or (),
             Money(int(form.limit.data * 100)),
             form.until_on.data,

@@ -74,13 +74,17 @@ def undecided(place_id: int, now: datetime) -> list[DueMotion]:
         for purpose in cycle_hooks.list_due_motions.kinds()
         for due in cycle_hooks.list_due_motions(purpose, place_id, now)
     ]
-    return due_now + [DueMotion(*one) for one in upcoming.list_upcoming_motions(place_id)]
+    return due_now + [DueMotion(*pair) for pair in upcoming.list_upcoming_motions(place_id)]
 
 
 def due_motions(place_id: int, now: datetime) -> list[DueMotion]:
     """Return what awaits a council decision and is neither on a live agenda nor referred to the sub-district."""
-    listed = queries.on_live_agendas(place_id, now)
-    return [one for one in undecided(place_id, now) if (one.purpose, one.due.subject.id) not in listed]
+    on_agenda = queries.on_live_agendas(place_id, now)
+    return [
+        motion
+        for motion in undecided(place_id, now)
+        if (motion.purpose, motion.due.subject.id) not in on_agenda
+    ]
 
 
 def convene(
@@ -105,26 +109,28 @@ def convene(
     """
     permit(by, "session.convene", place.id, place.path)
     board = committee_limits.meeting(place, starts_at.astimezone(ZONE).date()) if committee else None
-    required = [] if board else requirement_queries.unmet(place.id)
+    petitions = [] if board else requirement_queries.unmet(place.id)
     form = "committee" if board else "council"
-    _may_convene(by, place, form, third=third, overdue=any(r.overdue_at for r in required))
-    pack = cycles.pack_of(place.id)
+    _may_convene(by, place, form, third=third, overdue=any(petition.overdue_at for petition in petitions))
+    ruleset = cycles.pack_of(place.id)
     require(
-        rules.called_in_time(now, starts_at, pack.convene_days),
+        rules.called_in_time(now, starts_at, ruleset.convene_days),
         refusals.TOO_LATE_TO_CALL,
-        days=pack.convene_days,
-        earliest=days_ahead(now, pack.convene_days),
+        days=ruleset.convene_days,
+        earliest=days_ahead(now, ruleset.convene_days),
     )
-    due, out = _chosen(waiting(place.id, board, now), order or {}, left_out or {})
-    wanted = [r.topic_told for r in required] + [t for t in topics if t]
-    too_early = [d.due.earliest for d in due if d.due.earliest and not d.is_ready_by(starts_at)]
-    due = [d for d in due if d.is_ready_by(starts_at)]
-    require(due or wanted or not too_early, upcoming.BEFORE_NOTICE, starts=min(too_early, default=None))
-    require(due or wanted, refusals.EMPTY_AGENDA)
+    due, omitted = _chosen(waiting(place.id, board, now), order or {}, left_out or {})
+    all_topics = [petition.topic_told for petition in petitions] + [topic for topic in topics if topic]
+    too_early = [
+        motion.due.earliest for motion in due if motion.due.earliest and not motion.is_ready_by(starts_at)
+    ]
+    due = [motion for motion in due if motion.is_ready_by(starts_at)]
+    require(due or all_topics or not too_early, upcoming.BEFORE_NOTICE, starts=min(too_early, default=None))
+    require(due or all_topics, refusals.EMPTY_AGENDA)
     session = _new_session(
         by,
         place,
-        pack,
+        ruleset,
         due,
         now,
         kind="third" if third else "ordinary",
@@ -134,8 +140,8 @@ def convene(
         venue=venue,
         online=online,
     )
-    items = add_items(session, due, wanted, now)
-    for requirement in required:
+    items = add_items(session, due, all_topics, now)
+    for requirement in petitions:
         requirement.session_id = session.id
         if requirement.state == "reached":
             journal.apply_transition(
@@ -143,35 +149,39 @@ def convene(
             )
     journal.write_audit_entry(by, "session.convene", session.ref, now, items=len(items), third=third)
     find_all_recusals(session, items, now)
-    _tell_called(session, items, [(d, (left_out or {})[d.key]) for d in out], now)
+    _tell_called(session, items, [(motion, (left_out or {})[motion.key]) for motion in omitted], now)
     live.publish_called(session, items, now)
     return session
 
 
 def _new_session(
-    by: Actor, place: Place, pack: Pack, due: Sequence[DueMotion], now: datetime, **called: Any
+    by: Actor, place: Place, ruleset: Pack, due: Sequence[DueMotion], now: datetime, **columns: Any
 ) -> CouncilSession:
     """Insert and return the session row, with the next code of the year and a copy of the cycle's meeting rules.
 
     The session belongs to the newest open cycle with an item on its agenda, or else to the current cycle.
     """
-    year = called["starts_at"].astimezone(ZONE).year
+    year = columns["starts_at"].astimezone(ZONE).year
     code = f"{place.code}-{year}-S{queries.next_number(place.code, year):02d}"
-    about = [
-        one for one in cycles.of_subjects([d.due.subject.id for d in due]).values() if one.state == "open"
+    open_cycles = [
+        candidate
+        for candidate in cycles.of_subjects([motion.due.subject.id for motion in due]).values()
+        if candidate.state == "open"
     ]
-    cycle = max(about, key=lambda one: one.ordinal) if about else cycles.current(place.id)
+    cycle = (
+        max(open_cycles, key=lambda candidate: candidate.ordinal) if open_cycles else cycles.current(place.id)
+    )
     subject = journal.new_subject("session", code, place.id, place.path, cycle.id if cycle else None)
     session = CouncilSession(
         id=subject.id,
         subject=subject,
-        **called,
-        quorum=pack.quorum,
-        majority=pack.majority,
-        minutes_days=pack.minutes_days,
-        recall_minutes=pack.recall_minutes,
-        speech_seconds=pack.speech_seconds,
-        observers=pack.observers,
+        **columns,
+        quorum=ruleset.quorum,
+        majority=ruleset.majority,
+        minutes_days=ruleset.minutes_days,
+        recall_minutes=ruleset.recall_minutes,
+        speech_seconds=ruleset.speech_seconds,
+        observers=ruleset.observers,
         convened_by=by.id,
         convened_at=now,
         without_quorum=False,
@@ -204,16 +214,20 @@ def waiting(place_id: int, board: Committee | None, now: datetime) -> list[DueMo
     waiting = due_motions(place_id, now)
     if board is None:
         return waiting
-    may = committee_limits.within(board, [(d.purpose, d.due.subject.id) for d in waiting])
-    return [d for d, it in zip(waiting, may, strict=True) if it]
+    in_mandate = committee_limits.within(
+        board, [(motion.purpose, motion.due.subject.id) for motion in waiting]
+    )
+    return [motion for motion, is_allowed in zip(waiting, in_mandate, strict=True) if is_allowed]
 
 
 def _chosen(
     due: Sequence[DueMotion], order: Mapping[str, int], left_out: Mapping[str, str]
 ) -> tuple[list[DueMotion], list[DueMotion]]:
     """Split the due motions into (those on the agenda, in order; those left out)."""
-    on, out = convening_rules.chosen([(d.purpose, d.due.code) for d in due], order, left_out)
-    return [due[n] for n in on], [due[n] for n in out]
+    included, omitted = convening_rules.chosen(
+        [(motion.purpose, motion.due.code) for motion in due], order, left_out
+    )
+    return [due[index] for index in included], [due[index] for index in omitted]
 
 
 def add_items(
@@ -223,12 +237,23 @@ def add_items(
 
     Records the hash of each item's papers and notifies the proposals' authors.
     """
-    asked = [(d.purpose, d.due.subject.id) for d in due] + [(rules.FREE, None) for _ in topics]
-    committee_limits.require_within(session, asked)
+    purposes = [(motion.purpose, motion.due.subject.id) for motion in due] + [
+        (rules.FREE, None) for _ in topics
+    ]
+    committee_limits.require_within(session, purposes)
     urls = _urls(due)
     items = [
-        new_item(session, number, now, d.purpose, d.due.title, d.due.text, d.due, urls.get(d.due.subject, ""))
-        for number, d in enumerate(due, after + 1)
+        new_item(
+            session,
+            number,
+            now,
+            motion.purpose,
+            motion.due.title,
+            motion.due.text,
+            motion.due,
+            urls.get(motion.due.subject, ""),
+        )
+        for number, motion in enumerate(due, after + 1)
     ]
     items += [
         new_item(
@@ -252,10 +277,12 @@ def add_items(
 
 def _tell_authors(session: CouncilSession, due: Sequence[DueMotion], now: datetime) -> None:
     """Notify the authors of proposals on the agenda, who may attend and speak."""
-    authors = interested.in_any(d.due.subject for d in due if d.due.subject.kind == "proposal")
+    authors = interested.in_any(motion.due.subject for motion in due if motion.due.subject.kind == "proposal")
     starts = {"moment": session.starts_at.isoformat()}
-    told = Sentence(notifications.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue})
-    inbox.send_notification(sorted(authors), told, url(session), now)
+    message = Sentence(
+        notifications.ON_AGENDA, {"session": session.code, "at": starts, "venue": session.venue}
+    )
+    inbox.send_notification(sorted(authors), message, url(session), now)
 
 
 def pass_on_to_appellants(
@@ -269,38 +296,42 @@ def pass_on_to_appellants(
 
 def _urls(due: Sequence[DueMotion]) -> dict[Subject, str]:
     """Return the page URL of each due motion's subject, where it has one."""
-    found: dict[Subject, str] = {}
-    for kind in sorted({d.due.subject.kind for d in due}):
+    urls: dict[Subject, str] = {}
+    for kind in sorted({motion.due.subject.kind for motion in due}):
         if letter_hooks.describe_subjects.is_implemented(kind):
-            ids = [d.due.subject.id for d in due if d.due.subject.kind == kind]
-            found |= {
-                Subject(kind, id_): one.url for id_, one in letter_hooks.describe_subjects(kind, ids).items()
+            ids = [motion.due.subject.id for motion in due if motion.due.subject.kind == kind]
+            urls |= {
+                Subject(kind, id_): description.url
+                for id_, description in letter_hooks.describe_subjects(kind, ids).items()
             }
-    return found
+    return urls
 
 
 def agenda_facts(items: Sequence[AgendaItem]) -> list[dict[str, object]]:
     """Return the agenda items as facts for a public log entry."""
     return [
         {
-            "code": i.subject_code,
-            "number": i.number,
-            "papers": i.paper_hash.hex() if i.paper_hash else None,
-            "purpose": i.purpose,
-            "text": i.text_zh,
+            "code": item.subject_code,
+            "number": item.number,
+            "papers": item.paper_hash.hex() if item.paper_hash else None,
+            "purpose": item.purpose,
+            "text": item.text_zh,
         }
-        for i in items
+        for item in items
     ]
 
 
 def _tell_called(
-    session: CouncilSession, items: Sequence[AgendaItem], out: Sequence[tuple[DueMotion, str]], now: datetime
+    session: CouncilSession,
+    items: Sequence[AgendaItem],
+    omitted: Sequence[tuple[DueMotion, str]],
+    now: datetime,
 ) -> None:
     """Notify members that the session has been convened, and announce it in the public log."""
     members = member_queries.members_of(session)
     starts = {"moment": session.starts_at.isoformat()}
     inbox.send_notification(
-        (m.person_id for m in members),
+        (member.person_id for member in members),
         Sentence(notifications.CALLED, {"session": session.code, "at": starts, "venue": session.venue}),
         url(session),
         now,
@@ -312,7 +343,7 @@ def _tell_called(
             CALLED, {"session": session.code, "at": starts, "venue": session.venue, "items": len(items)}
         ),
         now,
-        called_facts(session, items, len(members), out),
+        called_facts(session, items, len(members), omitted),
     )
 
 
@@ -327,7 +358,8 @@ def called_facts(
         "agenda": agenda_facts(items),
         "kind": session.kind,
         "left_out": [
-            {"code": d.due.code, "purpose": d.purpose, "reason": mark_user_text(why)} for d, why in out
+            {"code": motion.due.code, "purpose": motion.purpose, "reason": mark_user_text(reason)}
+            for motion, reason in out
         ],
         "members": members,
         "observers": session.observers,
@@ -342,9 +374,13 @@ def concerned(session: CouncilSession) -> list[int]:
     query = select(AgendaItem.subject_id).where(
         AgendaItem.session_id == session.id, AgendaItem.subject_kind == "proposal"
     )
-    proposals = [Subject("proposal", one) for one in db.session.scalars(query) if one is not None]
-    people = [m.person_id for m in member_queries.members_of(session)]
-    people += [o.row.person_id for o in observer_queries.observers(session)]
+    proposals = [
+        Subject("proposal", proposal_id)
+        for proposal_id in db.session.scalars(query)
+        if proposal_id is not None
+    ]
+    people = [member.person_id for member in member_queries.members_of(session)]
+    people += [observer.row.person_id for observer in observer_queries.observers(session)]
     return list(dict.fromkeys([*people, *sorted(interested.in_any(proposals))]))
 
 
@@ -364,10 +400,10 @@ def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> 
     """Cancel a session, publish the reason and notify those concerned. The caller must check the permission."""
     session.cancelled_reason = reason
     journal.apply_transition(session, rules.SESSION, "cancel", by=by, at=now)
-    told = {"session": session.code, "reason": reason}
+    facts = {"session": session.code, "reason": reason}
     inbox.send_notification(
         concerned(session),
-        build_message(notifications.CANCELLED, **told, instead=True),
+        build_message(notifications.CANCELLED, **facts, instead=True),
         url(session),
         now,
         at_once=True,
@@ -377,7 +413,7 @@ def call_off(by: Actor, session: CouncilSession, reason: str, now: datetime) -> 
     disclose_about(
         session,
         "session.cancelled",
-        build_message(CANCELLED, **told),
+        build_message(CANCELLED, **facts),
         now,
         {"reason": mark_user_text(reason)},
     )

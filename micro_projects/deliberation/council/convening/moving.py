@@ -65,7 +65,7 @@ def move(
     session.starts_at, session.venue, session.online = starts_at, venue, online
     db.session.flush()
     journal.write_audit_entry(by, "session.move", session.ref, now)
-    told = {
+    message_facts = {
         "session": session.code,
         "at": {"moment": starts_at.isoformat()},
         "venue": venue,
@@ -73,9 +73,12 @@ def move(
     }
     members = member_queries.members_of(session)
     inbox.send_notification(
-        concerned(session), Sentence(notifications.MOVED, told | {"instead": True}), url(session), now
+        concerned(session),
+        Sentence(notifications.MOVED, message_facts | {"instead": True}),
+        url(session),
+        now,
     )
     items = items_of(session)
     pass_on_to_appellants(session, items, notifications.TELL_OF_SESSION, now)
     facts = called_facts(session, items, len(members))
-    disclose_about(session, "session.called", Sentence(MOVED, told), now, facts)
+    disclose_about(session, "session.called", Sentence(MOVED, message_facts), now, facts)

@@ -47,43 +47,43 @@ class Demand(NamedTuple):
 def sessions_page(community: Place, form: Topic | None = None, extra: list[str] | None = None) -> str:
     """Render a community's session list and open petitions, with a submitted `form` and its errors `extra`, if any."""
     rows = queries.sessions(community.id, after_id(), SIZE + 1)
-    who = get_actor_or_none()
-    waiting = {line[0].by: line for line in requirement_queries.requirements(community.id)}
-    mine = (
-        requirement_queries.signed_by(who.person_id, [line[0].id for line in waiting.values()])
-        if who
+    actor = get_actor_or_none()
+    petitions = {line[0].by: line for line in requirement_queries.requirements(community.id)}
+    signed_ids = (
+        requirement_queries.signed_by(actor.person_id, [line[0].id for line in petitions.values()])
+        if actor
         else set()
     )
-    worker = bool(who and who.holds(frozenset({"worker"}), community.path))
-    can = {
-        MEMBERS: bool(who and who.holds(frozenset({"council_member"}), community.path)),
-        RESIDENTS: bool(who and who.roll_entry(community.id) is not None),
+    worker = bool(actor and actor.holds(frozenset({"worker"}), community.path))
+    may_sign = {
+        MEMBERS: bool(actor and actor.holds(frozenset({"council_member"}), community.path)),
+        RESIDENTS: bool(actor and actor.roll_entry(community.id) is not None),
     }
-    demands = []
+    panels = []
     for by in (RESIDENTS, MEMBERS):
-        row, signed = waiting.get(by, (None, 0))
-        typed = form is not None and form.by.data == by
-        demands.append(
+        row, signed = petitions.get(by, (None, 0))
+        was_submitted = form is not None and form.by.data == by
+        panels.append(
             Demand(
                 by,
                 row,
                 signed,
-                bool(row and row.id in mine),
-                can[by],
+                bool(row and row.id in signed_ids),
+                may_sign[by],
                 worker and by == RESIDENTS,
-                _of(by, form if form is not None and typed else Topic(None, by=by)),
-                extra if typed else None,
+                _of(by, form if form is not None and was_submitted else Topic(None, by=by)),
+                extra if was_submitted else None,
             )
         )
-    pack = cycles.pack_of(community.id)
+    ruleset = cycles.pack_of(community.id)
     return render_template(
         "deliberation/council/convening/sessions.html",
         place=community,
-        page=page(rows, lambda s: s.id),
-        demands=demands,
+        page=page(rows, lambda session: session.id),
+        demands=panels,
         mark_of=hash_version,
-        pack=pack,
-        may_convene=may(who, "session.convene", community.id, community.path),
+        pack=ruleset,
+        may_convene=may(actor, "session.convene", community.id, community.path),
     )
 
 
@@ -103,16 +103,16 @@ def _as_called(session: CouncilSession) -> MoveSession:
 
 
 def _offices(
-    hall: halls.SessionState, typed: OfficeDecision | None, number: int | None
+    session_state: halls.SessionState, submitted: OfficeDecision | None, number: int | None
 ) -> dict[int, OfficeDecision]:
     """Return a decision form for each motion referred to the sub-district, keyed by motion number.
 
-    `typed` is the submitted form, reused for motion `number`. Each form gets unique field ids.
+    `submitted` is the submitted form, reused for motion `number`. Each form gets unique field ids.
     """
     forms = {}
-    for motion in hall.motions:
+    for motion in session_state.motions:
         if motion.state == "to_office":
-            form = typed if typed is not None and motion.number == number else OfficeDecision(None)
+            form = submitted if submitted is not None and motion.number == number else OfficeDecision(None)
             form.reason.id = form.reason.label.field_id = f"reason-{motion.number}"
             forms[motion.number] = form
     return forms
@@ -120,40 +120,44 @@ def _offices(
 
 def session_page(code: str, **forms: Any) -> str:
     """Render a session's public page; `forms` overrides the blank forms with submitted ones and their errors."""
-    one, place = queries.session_and_place(code)
-    who = get_actor_or_none()
-    hall = halls.load_session_state(one)
+    session, place = queries.session_and_place(code)
+    actor = get_actor_or_none()
+    session_state = halls.load_session_state(session)
     context = {
-        "moving": _as_called(one),
+        "moving": _as_called(session),
         "cancel": Reason(None),
         "observing": Counter(),
         "extra": None,
         **forms,
     }
-    at, before_open = now(), one.state in observer_actions.OPEN
-    decides = may(who, "motion.decide_in_office", place.id, place.path)
-    waiting = [m.id for m in hall.motions if m.state == "to_office"]
+    at, before_open = now(), session.state in observer_actions.OPEN
+    decides = may(actor, "motion.decide_in_office", place.id, place.path)
+    referred_ids = [motion.id for motion in session_state.motions if motion.state == "to_office"]
     return render_template(
         "deliberation/council/convening/session.html",
-        session=one,
+        session=session,
         place=place,
-        hall=hall,
-        count=hall.count(),
-        offices=_offices(hall, forms.get("office"), forms.get("deciding")),
+        hall=session_state,
+        count=session_state.count(),
+        offices=_offices(session_state, forms.get("office"), forms.get("deciding")),
         shown=wording.format_stored_message,
-        chairs=may(who, "session.open", place.id, place.path),
-        seated=bool(who and who.person_id in hall.names),
+        chairs=may(actor, "session.open", place.id, place.path),
+        seated=bool(actor and actor.person_id in session_state.names),
         decides=decides,
-        barred=barred_choices(who, waiting, at) if who and decides else {},
-        past=at.astimezone(ZONE).date() > queries.day_of(one),
-        before=at < one.starts_at,
+        barred=barred_choices(actor, referred_ids, at) if actor and decides else {},
+        past=at.astimezone(ZONE).date() > queries.day_of(session),
+        before=at < session.starts_at,
         before_open=before_open,
-        observers=observer_queries.places(one, who.person_id if who else None) if before_open else None,
-        may_observe=bool(who and who.roll_entry(place.id) is not None and who.person_id not in hall.names),
-        at_counter=bool(who and who.holds(frozenset({"worker"}), place.path)),
-        sees_observers=may(who, "observer.see", place.id, place.path),
-        may_add=may(who, "session.supplement", place.id, place.path)
-        and convening_supplement.may_add(one, at),
-        minutes_ready=one.state in ("minutes_drafted", "stood"),
+        observers=observer_queries.places(session, actor.person_id if actor else None)
+        if before_open
+        else None,
+        may_observe=bool(
+            actor and actor.roll_entry(place.id) is not None and actor.person_id not in session_state.names
+        ),
+        at_counter=bool(actor and actor.holds(frozenset({"worker"}), place.path)),
+        sees_observers=may(actor, "observer.see", place.id, place.path),
+        may_add=may(actor, "session.supplement", place.id, place.path)
+        and convening_supplement.may_add(session, at),
+        minutes_ready=session.state in ("minutes_drafted", "stood"),
         **context,
     )

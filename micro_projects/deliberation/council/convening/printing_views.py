@@ -111,7 +111,7 @@ def _sign_in(code: str) -> Document:
         (_("签名"), "blank"),
         (_("回避第几项"), "blank"),
     ]
-    rows = [[n, m.name, m.seat, "", ""] for n, m in enumerate(members, 1)]
+    rows = [[number, member.name, member.seat, "", ""] for number, member in enumerate(members, 1)]
     pieces = [
         documents.lead(_("请本人签名，不能代签；与某一项有利害关系的，写明回避第几项。")),
         _when_and_where(session, members=len(members)),
@@ -119,7 +119,7 @@ def _sign_in(code: str) -> Document:
         documents.table(
             _("旁听"),
             [(_("序号"), "text"), (_("姓名"), "blank"), (_("签名"), "blank")],
-            [[n, "", ""] for n in range(1, session.observers + 1)],
+            [[number, "", ""] for number in range(1, session.observers + 1)],
             by_hand=True,
         ),
     ]
@@ -133,7 +133,8 @@ def _minutes(code: str) -> Document:
     paragraphs = wording.paragraphs_shown(minutes)
     corrections = [] if minutes.is_withheld else queries.suggestions(session.id)
     notes = [
-        [_correction(c) for c in corrections if c.row.paragraph == n] for n in range(1, len(paragraphs) + 1)
+        [_correction(correction) for correction in corrections if correction.row.paragraph == number]
+        for number in range(1, len(paragraphs) + 1)
     ]
     signers = member_queries.signers(session, minutes.round)
     drafted = session.state == "minutes_drafted"
@@ -163,11 +164,11 @@ def _part(line: queries.SignLine, on_paper: bool) -> str:
     return str(_("召集人") if line.part == "chair" else member)
 
 
-def _correction(one: queries.Correction) -> str:
+def _correction(correction: queries.Correction) -> str:
     """Format a suggested correction to the minutes, with its author and outcome."""
-    ends = {
+    outcomes = {
         "accepted": _("（召集人接受）"),
-        "rejected": _("（召集人没有接受：%(note)s）", note=one.row.note_told),
+        "rejected": _("（召集人没有接受：%(note)s）", note=correction.row.note_told),
     }
-    said = _("%(name)s提出更正：%(text)s", name=one.name, text=one.row.text_told)
-    return str(said + ends.get(one.row.state, _("（没有处理）")))
+    text = _("%(name)s提出更正：%(text)s", name=correction.name, text=correction.row.text_told)
+    return str(text + outcomes.get(correction.row.state, _("（没有处理）")))

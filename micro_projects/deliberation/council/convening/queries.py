@@ -22,8 +22,8 @@ def topics_left(place_id: int) -> list[str]:
         .where(SubjectRow.place_id == place_id, CouncilSession.form == "council")
         .correlate(None)
     )
-    called = select(CouncilSession.convened_at).where(CouncilSession.id == newest.scalar_subquery())
-    since = AgendaItem.state_since > called.correlate(None).scalar_subquery()
+    convened_at = select(CouncilSession.convened_at).where(CouncilSession.id == newest.scalar_subquery())
+    since = AgendaItem.state_since > convened_at.correlate(None).scalar_subquery()
     query = (
         select(AgendaItem.text_zh)
         .join(CouncilSession, CouncilSession.id == AgendaItem.session_id)

@@ -29,14 +29,14 @@ def chosen(
     `order` (positions) and `left_out` (reasons) are keyed by ``purpose:code``; entries without a position come
     last. Raises `Refused` if an entry is left out without a reason or may not be left out.
     """
-    on, out = [], []
-    for n, (purpose, code) in enumerate(waiting):
+    included, omitted = [], []
+    for index, (purpose, code) in enumerate(waiting):
         key = key_of(purpose, code)
         if key in left_out:
             require(purpose in OPTIONAL, MAY_NOT_LEAVE_OUT, code=code)
             require(left_out[key].strip(), LEFT_OUT_WITHOUT_REASON, code=code)
-            out.append(n)
+            omitted.append(index)
         else:
-            on.append(n)
+            included.append(index)
     last = len(waiting) + 1
-    return sorted(on, key=lambda n: (order.get(key_of(*waiting[n]), last), n)), out
+    return sorted(included, key=lambda index: (order.get(key_of(*waiting[index]), last), index)), omitted

@@ -40,8 +40,8 @@ SUPPLEMENTED = N_("居民议事会会议%(session)s补充%(items)d项议题，�
 
 def may_add(session: CouncilSession, now: datetime) -> bool:
     """Return whether there is still enough notice time to add items to the session's agenda."""
-    pack = cycles.pack_of(session.place_id)
-    return session.state == "convened" and rules.called_in_time(now, session.starts_at, pack.convene_days)
+    ruleset = cycles.pack_of(session.place_id)
+    return session.state == "convened" and rules.called_in_time(now, session.starts_at, ruleset.convene_days)
 
 
 @in_session
@@ -55,20 +55,28 @@ def supplement(
     nothing to add.
     """
     permit(by, "session.supplement", session.place_id, session.path)
-    pack = cycles.pack_of(session.place_id)
-    require(may_add(session, now), refusals.TOO_LATE_TO_SUPPLEMENT, days=pack.convene_days)
-    wanted = set(keys)
-    due: list[DueMotion] = [d for d in due_motions(session.place_id, now) if d.key in wanted]
-    for one in due:
-        require(one.is_ready_by(session.starts_at), upcoming.BEFORE_NOTICE, starts=one.due.earliest)
+    ruleset = cycles.pack_of(session.place_id)
+    require(may_add(session, now), refusals.TOO_LATE_TO_SUPPLEMENT, days=ruleset.convene_days)
+    chosen_keys = set(keys)
+    due: list[DueMotion] = [
+        motion for motion in due_motions(session.place_id, now) if motion.key in chosen_keys
+    ]
+    for due_motion in due:
+        require(
+            due_motion.is_ready_by(session.starts_at), upcoming.BEFORE_NOTICE, starts=due_motion.due.earliest
+        )
     require(due or topics, refusals.NOTHING_TO_ADD)
-    last = max(i.number for i in items_of(session))
+    last = max(item.number for item in items_of(session))
     items = add_items(session, due, topics, now, after=last)
-    journal.write_audit_entry(by, "session.supplement", session.ref, now, items=[i.number for i in items])
+    journal.write_audit_entry(
+        by, "session.supplement", session.ref, now, items=[item.number for item in items]
+    )
     find_all_recusals(session, items, now)
     members = member_queries.members_of(session)
-    told = build_message(notifications.SUPPLEMENTED, session=session.code)
-    inbox.send_notification((m.person_id for m in members), told, url(session), now, at_once=True)
+    message = build_message(notifications.SUPPLEMENTED, session=session.code)
+    inbox.send_notification(
+        (member.person_id for member in members), message, url(session), now, at_once=True
+    )
     sentence = build_message(SUPPLEMENTED, session=session.code, items=len(items))
     facts: dict[str, object] = {"agenda": agenda_facts(items), "starts_at": session.starts_at.isoformat()}
     disclose_about(session, "session.supplemented", sentence, now, facts)
@@ -95,21 +103,35 @@ class Paper(NamedTuple):
 def papers(session: CouncilSession, now: datetime) -> list[Paper]:
     """Return the papers for each agenda item, including the exact proposal version that was circulated."""
     items = items_of(session)
-    hashes = [i.paper_hash for i in items if i.subject_kind == "proposal" and i.paper_hash]
+    hashes = [
+        agenda_item.paper_hash
+        for agenda_item in items
+        if agenda_item.subject_kind == "proposal" and agenda_item.paper_hash
+    ]
     query = select(ProposalVersion).where(
         ProposalVersion.text_hash.in_(hashes),
-        ProposalVersion.proposal_id.in_([i.subject_id for i in items if i.subject_id]),
+        ProposalVersion.proposal_id.in_(
+            [agenda_item.subject_id for agenda_item in items if agenda_item.subject_id]
+        ),
     )
-    versions = {(v.proposal_id, v.text_hash): v for v in db.session.scalars(query)} if hashes else {}
-    open_still = session.state in queries.LIVE
+    versions = (
+        {(version.proposal_id, version.text_hash): version for version in db.session.scalars(query)}
+        if hashes
+        else {}
+    )
+    is_live = session.state in queries.LIVE
     now_due = (
-        _due_now({i.purpose for i in items if i.subject_id}, session.place_id, now) if open_still else {}
+        _due_now(
+            {agenda_item.purpose for agenda_item in items if agenda_item.subject_id}, session.place_id, now
+        )
+        if is_live
+        else {}
     )
     return [
         Paper(
             item,
             versions.get((item.subject_id or 0, item.paper_hash or b"")),
-            open_still
+            is_live
             and item.subject_id is not None
             and item.state == "waiting"
             and not is_among(item, now_due.get(item.purpose, ())),
@@ -120,10 +142,10 @@ def papers(session: CouncilSession, now: datetime) -> list[Paper]:
 
 def _due_now(purposes: set[str], place_id: int, now: datetime) -> dict[str, list[AgendaDue]]:
     """Return the motions that are due or upcoming in a community, by purpose."""
-    later = upcoming.list_upcoming_motions(place_id)
+    upcoming_motions = upcoming.list_upcoming_motions(place_id)
     return {
         purpose: cycle_hooks.list_due_motions(purpose, place_id, now)
-        + [due for kind, due in later if kind == purpose]
+        + [due for kind, due in upcoming_motions if kind == purpose]
         for purpose in sorted(purposes)
         if cycle_hooks.list_due_motions.is_implemented(purpose)
     }

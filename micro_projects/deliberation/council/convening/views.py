@@ -69,46 +69,53 @@ def _own(place: str) -> Place:
 
 def _convene(community: Place, form: Convene, extra: list[str] | None = None) -> str:
     """Render the form for convening a session, with the motions and topics waiting for the agenda."""
-    pack = cycles.pack_of(community.id)
+    ruleset = cycles.pack_of(community.id)
     board = committee_queries.in_force(community.id, now().astimezone(ZONE).date())
-    meets = board is not None and bool(form.committee.data)
-    due = convening_actions.waiting(community.id, board if meets else None, now())
-    required = [] if meets else requirement_queries.unmet(community.id)
-    left, earliest = [], days_ahead(now(), pack.convene_days)
-    if not meets and form.topics.data is None and request.method != "POST":
-        listed = {WITHHELD, *(one.topic for one in required)}
-        left = [topic for topic in convening_queries.topics_left(community.id) if topic not in listed]
-        form.topics.data = "\n".join(left)
+    for_committee = board is not None and bool(form.committee.data)
+    due = convening_actions.waiting(community.id, board if for_committee else None, now())
+    petitions = [] if for_committee else requirement_queries.unmet(community.id)
+    carried_topics, earliest = [], days_ahead(now(), ruleset.convene_days)
+    if not for_committee and form.topics.data is None and request.method != "POST":
+        excluded_topics = {WITHHELD, *(petition.topic for petition in petitions)}
+        carried_topics = [
+            topic for topic in convening_queries.topics_left(community.id) if topic not in excluded_topics
+        ]
+        form.topics.data = "\n".join(carried_topics)
     return render_template(
         "deliberation/council/convening/convene.html",
         place=community,
         form=form,
         extra=extra,
-        due=[_line(d, n) for n, d in enumerate(due, 1)],
-        meets=meets,
-        takes_topics=FREE in board.purposes if meets and board else True,
-        may=[_(committee_rules.MAY[one]) for one in board.purposes] if meets and board else [],
-        required=required,
-        left=left,
+        due=[_line(motion, position) for position, motion in enumerate(due, 1)],
+        meets=for_committee,
+        takes_topics=FREE in board.purposes if for_committee and board else True,
+        may=[_(committee_rules.MAY[purpose]) for purpose in board.purposes]
+        if for_committee and board
+        else [],
+        required=petitions,
+        left=carried_topics,
         longest_reason=LONGEST_REASON,
-        pack=pack,
+        pack=ruleset,
         earliest=earliest,
-        until=min((d.due.until for d in due if d.due.until and earliest < d.due.until), default=None),
+        until=min(
+            (motion.due.until for motion in due if motion.due.until and earliest < motion.due.until),
+            default=None,
+        ),
         committee=board,
         officer=get_actor().holds(frozenset({"officer"}), community.path),
         shown=wording.sentence_shown,
     )
 
 
-def _line(due: DueMotion, n: int) -> Line:
+def _line(due: DueMotion, position: int) -> Line:
     """Build the form row for a due motion, keeping any submitted position, omission and reason."""
-    typed = request.form
+    submitted = request.form
     return Line(
         due,
         due.purpose in convening_rules.OPTIONAL,
-        typed.get(NUMBER + due.key, str(n))[:4],
-        OUT + due.key in typed,
-        typed.get(WHY + due.key, ""),
+        submitted.get(NUMBER + due.key, str(position))[:4],
+        OUT + due.key in submitted,
+        submitted.get(WHY + due.key, ""),
     )
 
 
@@ -146,9 +153,9 @@ def _order() -> dict[str, int]:
     not a number.
     """
     return {
-        name.removeprefix(NUMBER): require_found(as_typed(typed), refusals.ORDER_UNREAD, typed=typed[:20])
-        for name, typed in request.form.items()
-        if name.startswith(NUMBER) and typed.strip()
+        name.removeprefix(NUMBER): require_found(as_typed(value), refusals.ORDER_UNREAD, typed=value[:20])
+        for name, value in request.form.items()
+        if name.startswith(NUMBER) and value.strip()
     }
 
 
@@ -157,13 +164,15 @@ def _left_out() -> dict[str, str]:
 
     Raises `Refused` if a reason is too long, or given for a motion that is not left out.
     """
-    keys = [k.removeprefix(OUT) for k in request.form if k.startswith(OUT)]
-    for name, why in request.form.items():
+    keys = [field_name.removeprefix(OUT) for field_name in request.form if field_name.startswith(OUT)]
+    for name, reason in request.form.items():
         if name.startswith(WHY) and name.removeprefix(WHY) not in keys:
-            require(adds_nothing(why), refusals.NOT_LEFT_OUT, typed=why.strip()[:20])
+            require(adds_nothing(reason), refusals.NOT_LEFT_OUT, typed=reason.strip()[:20])
     reasons = {key: request.form.get(WHY + key, "").strip() for key in keys}
-    for why in reasons.values():
-        require(len(why) <= LONGEST_REASON, refusals.REASON_TOO_LONG, typed=why[:20], most=LONGEST_REASON)
+    for reason in reasons.values():
+        require(
+            len(reason) <= LONGEST_REASON, refusals.REASON_TOO_LONG, typed=reason[:20], most=LONGEST_REASON
+        )
     return reasons
 
 
@@ -178,7 +187,7 @@ def _supplement(code: str, form: Supplement, extra: list[str] | None = None) -> 
     """Render the form for adding items to a session's agenda; raises `Refused` without permission."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.supplement", place.id, place.path), NOT_ALLOWED)
-    pack = cycles.pack_of(place.id)
+    ruleset = cycles.pack_of(place.id)
     board = committee_queries.one(session.committee_id) if session.committee_id else None
     return render_template(
         "deliberation/council/convening/supplement.html",
@@ -189,7 +198,7 @@ def _supplement(code: str, form: Supplement, extra: list[str] | None = None) -> 
         due=convening_actions.waiting(place.id, board, now()),
         takes_topics=committee_limits.takes_topics(session),
         picked=set(request.form.getlist("item")),
-        until=session.starts_at - timedelta(days=pack.convene_days),
+        until=session.starts_at - timedelta(days=ruleset.convene_days),
         in_time=convening_supplement.may_add(session, now()),
         shown=wording.sentence_shown,
     )
@@ -216,13 +225,13 @@ def supplement_post(code: str) -> Any:
 def papers(code: str) -> Any:
     """Show each agenda item's papers as they were circulated."""
     session, place = queries.session_and_place(code)
-    sent = convening_supplement.papers(session, now())
-    versions = [one.version for one in sent if one.version]
+    circulated = convening_supplement.papers(session, now())
+    versions = [paper.version for paper in circulated if paper.version]
     return render_template(
         "deliberation/council/convening/papers.html",
         session=session,
         place=place,
-        papers=sent,
+        papers=circulated,
         texts=dict(zip(versions, redact_versions(versions), strict=True)),
         shown=wording.format_stored_message,
     )

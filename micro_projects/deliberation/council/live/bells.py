@@ -59,15 +59,15 @@ class Bells:
     def ring(self, code: str) -> None:
         """Signal that the session with this code changed, by writing a new random marker."""
         if self._marks is not None:
-            at = _place(code)
-            self._marks[at : at + WIDTH] = os.urandom(WIDTH)
+            offset = _place(code)
+            self._marks[offset : offset + WIDTH] = os.urandom(WIDTH)
 
     def mark(self, code: str) -> bytes | None:
         """Return the session's current change marker, or None if shared memory is unavailable."""
         if self._marks is None:
             return None
-        at = _place(code)
-        return self._marks[at : at + WIDTH]
+        offset = _place(code)
+        return self._marks[offset : offset + WIDTH]
 
 
 def _place(code: str) -> int:
@@ -79,12 +79,12 @@ def bells() -> Bells:
     """Return this process's handle on the shared memory that signals council session changes between web workers,
     opening it on first use.
     """
-    made = current_app.extensions.get("session_bells")
-    if made is None:
-        made = Bells(current_app.extensions["settings"].home / FILE)
-        current_app.extensions["session_bells"] = made
-    found: Bells = made
-    return found
+    cached = current_app.extensions.get("session_bells")
+    if cached is None:
+        cached = Bells(current_app.extensions["settings"].home / FILE)
+        current_app.extensions["session_bells"] = cached
+    signals: Bells = cached
+    return signals
 
 
 def ring_after_commit(code: str) -> None:

@@ -35,7 +35,7 @@ def seen() -> Iterator[Finding]:
 
 def spoken() -> Iterator[Finding]:
     """Yield a finding for each speech by an absent member, or left unfinished in a session that is not open."""
-    here = exists().where(
+    was_present = exists().where(
         Attendance.session_id == Speech.session_id,
         Attendance.person_id == Speech.person_id,
         Attendance.came_at <= Speech.given_at,
@@ -44,34 +44,34 @@ def spoken() -> Iterator[Finding]:
     query = (
         select(SubjectRow.code, Speech.number)
         .join(SubjectRow, SubjectRow.id == Speech.session_id)
-        .where(Speech.given_at.is_not(None), ~here)
+        .where(Speech.given_at.is_not(None), ~was_present)
     )
     for code, number in db.session.execute(query):
         yield Finding(CHECK, f"speech {number} of session {code}: somebody spoke who was not there")
-    left = (
+    unfinished = (
         select(SubjectRow.code, Speech.number)
         .join(SubjectRow, SubjectRow.id == Speech.session_id)
         .join(CouncilSession, CouncilSession.id == Speech.session_id)
         .where(Speech.ended_at.is_(None), Speech.withdrawn_at.is_(None), CouncilSession.state != "open")
     )
-    for code, number in db.session.execute(left):
+    for code, number in db.session.execute(unfinished):
         yield Finding(CHECK, f"speech {number} of session {code}: it did not end with the session")
 
 
 def paused() -> Iterator[Finding]:
     """Yield a finding for each speech paused without a running point of order, or given by a recused member."""
     point = aliased(Speech)
-    heard = exists().where(
+    has_running_point = exists().where(
         point.session_id == Speech.session_id,
         point.kind == "point_of_order",
         point.given_at.is_not(None),
         point.ended_at.is_(None),
     )
     query = select(SubjectRow.code, Speech.number).join(SubjectRow, SubjectRow.id == Speech.session_id)
-    for code, number in db.session.execute(query.where(Speech.paused_at.is_not(None), ~heard)):
+    for code, number in db.session.execute(query.where(Speech.paused_at.is_not(None), ~has_running_point)):
         yield Finding(CHECK, f"speech {number} of session {code}: it waits, and nothing is heard before it")
-    stood = query.join(
+    by_recused = query.join(
         Recusal, and_(Recusal.item_id == Speech.item_id, Recusal.person_id == Speech.person_id)
     ).where(Speech.given_at > Recusal.at)
-    for code, number in db.session.execute(stood):
+    for code, number in db.session.execute(by_recused):
         yield Finding(CHECK, f"speech {number} of session {code}: of somebody who had stood aside")

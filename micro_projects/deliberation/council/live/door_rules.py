@@ -25,8 +25,11 @@ def code(secret: str, session: str, at: int) -> str:
 
 def holds(secret: str, session: str, given: str, now: datetime) -> bool:
     """Return whether `given` is the session's door code for the current or the previous time slot."""
-    at = slot(now)
-    return any(hmac.compare_digest(given.encode(), code(secret, session, s).encode()) for s in (at, at - 1))
+    current_slot = slot(now)
+    return any(
+        hmac.compare_digest(given.encode(), code(secret, session, candidate_slot).encode())
+        for candidate_slot in (current_slot, current_slot - 1)
+    )
 
 
 def scan(secret: str, session: str, person_id: int, now: datetime) -> str:

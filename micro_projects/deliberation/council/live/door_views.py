@@ -53,11 +53,11 @@ def door_code(code: str) -> Any:
     session, _ = _of_the_chair(code)
     text = door_rules.code(door_actions.secret(), session.code, _slot())
     base: str = current_app.extensions["settings"].base_url
-    drawn = draw_qr_code(f"{base}{url_for('council.scanned', code=session.code, given=text)}")
-    drawn = drawn.replace("<svg ", '<svg xmlns="http://www.w3.org/2000/svg" ', 1)
-    answer = Response(drawn, mimetype="image/svg+xml")
-    answer.headers["Cache-Control"] = "no-store"
-    return answer
+    svg = draw_qr_code(f"{base}{url_for('council.scanned', code=session.code, given=text)}")
+    svg = svg.replace("<svg ", '<svg xmlns="http://www.w3.org/2000/svg" ', 1)
+    response = Response(svg, mimetype="image/svg+xml")
+    response.headers["Cache-Control"] = "no-store"
+    return response
 
 
 @bp.get("/sessions/<code>/door/<given>")

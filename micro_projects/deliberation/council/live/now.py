@@ -38,7 +38,7 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
     signature = inspect.signature(action)
 
     @wraps(action)
-    def acted(*args: P.args, **kwargs: P.kwargs) -> T:
+    def run_and_settle(*args: P.args, **kwargs: P.kwargs) -> T:
         """Run the wrapped council command, then update the session's quorum, speeches and live view, unless a batch
         of commands defers that to its end.
         """
@@ -48,7 +48,7 @@ def in_session(action: Callable[P, T]) -> Callable[P, T]:
             settle(bound["by"], bound["session"], bound["now"])
         return result
 
-    return acted
+    return run_and_settle
 
 
 @contextmanager
@@ -56,11 +56,11 @@ def together(by: Actor, session: CouncilSession, now: datetime) -> Iterator[None
     """Group several commands on a council session, such as four members leaving, so that its quorum, speeches and
     live view are updated only once, at the end.
     """
-    before = _together.set(True)
+    token = _together.set(True)
     try:
         yield
     finally:
-        _together.reset(before)
+        _together.reset(token)
     settle(by, session, now)
 
 
@@ -71,12 +71,12 @@ def settle(by: Actor, session: CouncilSession, now: datetime) -> None:
     state.
     """
     db.session.flush()
-    hall = halls.load_session_state(session)
-    _note_quorum(by, hall, now)
+    session_state = halls.load_session_state(session)
+    _note_quorum(by, session_state, now)
     floor = speaking_queries.floor(session)
-    if lapse(by, hall, floor, now):
+    if lapse(by, session_state, floor, now):
         floor = speaking_queries.floor(session)
-    _write(hall, floor, now)
+    _write(session_state, floor, now)
 
 
 def publish(session: CouncilSession, now: datetime) -> None:
@@ -101,9 +101,9 @@ def state(session: CouncilSession) -> dict[str, Any]:
     return live_state.state(halls.load_session_state(session), speaking_queries.floor(session))
 
 
-def _note_quorum(by: Actor, hall: SessionState, now: datetime) -> None:
+def _note_quorum(by: Actor, session_state: SessionState, now: datetime) -> None:
     """Record when an open session loses or regains its quorum. The scheduler adjourns it if the loss lasts."""
-    session, count = hall.session, hall.count()
+    session, count = session_state.session, session_state.count()
     if session.state != "open" or count.met == (session.quorum_lost_at is None):
         return
     session.quorum_lost_at = None if count.met else now
@@ -111,14 +111,14 @@ def _note_quorum(by: Actor, hall: SessionState, now: datetime) -> None:
     journal.write_audit_entry(by, act, session.ref, now, **count._asdict())
 
 
-def _write(hall: SessionState, floor: Floor, now: datetime) -> None:
+def _write(session_state: SessionState, floor: Floor, now: datetime) -> None:
     """Store the session's live state under a new version and signal the change after the commit."""
-    session = hall.session
-    seen = canonical.dump(live_state.state(hall, floor)).decode()
+    session = session_state.session
+    state_json = canonical.dump(live_state.state(session_state, floor)).decode()
     row = db.session.get(SessionLive, session.id)
     if row is None:
-        db.session.add(SessionLive(session_id=session.id, version=1, state=seen, at=now))
+        db.session.add(SessionLive(session_id=session.id, version=1, state=state_json, at=now))
     else:
-        row.version, row.state, row.at = row.version + 1, seen, now
+        row.version, row.state, row.at = row.version + 1, state_json, now
     db.session.flush()
     live_bells.ring_after_commit(session.code)

@@ -42,16 +42,16 @@ def state(code: str) -> Any:
     Responds 304 from memory if the client's ETag is current, without loading the signed-in user. A `view` query
     argument of ``wall`` or ``phone`` adds that view's rendered HTML.
     """
-    seen, view = live_watch.newest(code), request.args.get("view", "")
-    tag = seen.tag_shown
-    answer = Response(status=304)
+    snapshot, view = live_watch.newest(code), request.args.get("view", "")
+    tag = snapshot.tag_shown
+    response = Response(status=304)
     if not request.if_none_match.contains(tag):
-        fields = [f'"version":{seen.version}', f'"tag":{json.dumps(tag)}']
-        fields += [f'"now":{json.dumps(now().isoformat())}', f'"state":{seen.text}']
+        fields = [f'"version":{snapshot.version}', f'"tag":{json.dumps(tag)}']
+        fields += [f'"now":{json.dumps(now().isoformat())}', f'"state":{snapshot.text}']
         if view in live_watch.VIEWS:
-            fields.append(f'"html":{json.dumps(str(seen.html(view)), ensure_ascii=False)}')
-        answer = Response("{" + ",".join(fields) + "}", mimetype="application/json")
-    answer.set_etag(tag)
-    answer.headers["Cache-Control"] = "private, no-cache"
-    answer.headers["Vary"] = "Cookie"
-    return answer
+            fields.append(f'"html":{json.dumps(str(snapshot.html(view)), ensure_ascii=False)}')
+        response = Response("{" + ",".join(fields) + "}", mimetype="application/json")
+    response.set_etag(tag)
+    response.headers["Cache-Control"] = "private, no-cache"
+    response.headers["Vary"] = "Cookie"
+    return response

@@ -36,6 +36,6 @@ def _running_in(place_id: int) -> Select[CouncilSession]:
 
 def unseen() -> Sequence[CouncilSession]:
     """Return the council sessions that have no stored JSON snapshot for their live view."""
-    seen = select(SessionLive.session_id)
-    query = select(CouncilSession).where(CouncilSession.id.not_in(seen))
+    with_state = select(SessionLive.session_id)
+    query = select(CouncilSession).where(CouncilSession.id.not_in(with_state))
     return db.session.scalars(query.order_by(CouncilSession.id)).all()

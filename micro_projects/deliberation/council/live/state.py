@@ -51,13 +51,13 @@ def recall_until(hall: SessionState) -> datetime | None:
     return session.quorum_lost_at + timedelta(minutes=session.recall_minutes)
 
 
-def _last(hall: SessionState) -> int | None:
+def _last(session_state: SessionState) -> int | None:
     """Return the number of the council session's most recently decided agenda item, or None.
 
     Its result is displayed until the next item opens.
     """
-    decided = [i for i in hall.items if i.state == "decided"]
-    return max(decided, key=lambda i: (i.state_since, i.number)).number if decided else None
+    decided = [item for item in session_state.items if item.state == "decided"]
+    return max(decided, key=lambda item: (item.state_since, item.number)).number if decided else None
 
 
 def _at(instant: datetime | None) -> str | None:
@@ -70,25 +70,28 @@ def _count(count: rules.Count) -> dict[str, Any]:
     return {"present": count.present, "base": count.base, "needed": count.needed, "met": count.met}
 
 
-def _item(hall: SessionState, item: AgendaItem) -> dict[str, Any]:
+def _item(session_state: SessionState, item: AgendaItem) -> dict[str, Any]:
     """Serialise an agenda item with its recusals, quorum count and motions."""
-    aside = [{"name": r.name, "source": r.source, "reason": r.reason} for r in hall.recusals.get(item.id, [])]
+    recused = [
+        {"name": recusal.name, "source": recusal.source, "reason": recusal.reason}
+        for recusal in session_state.recusals.get(item.id, [])
+    ]
     return {
         "number": item.number,
         "state": item.state,
         "title": item.title,
         "title_facts": item.title_facts,
         "url": item.url,
-        "recused": aside,
-        "count": _count(hall.count(item)),
-        "motions": [_motion(hall, motion) for motion in hall.motions_on(item)],
+        "recused": recused,
+        "count": _count(session_state.count(item)),
+        "motions": [_motion(session_state, motion) for motion in session_state.motions_on(item)],
     }
 
 
-def _motion(hall: SessionState, motion: Motion) -> dict[str, Any]:
+def _motion(session_state: SessionState, motion: Motion) -> dict[str, Any]:
     """Serialise a motion with its result or voting progress. Voters in a secret vote are not named."""
-    names = hall.names
-    seen: dict[str, Any] = {
+    names = session_state.names
+    data: dict[str, Any] = {
         "number": motion.number,
         "kind": motion.kind,
         "state": motion.state,
@@ -104,52 +107,61 @@ def _motion(hall: SessionState, motion: Motion) -> dict[str, Any]:
     }
     if motion.declared_at is not None:
         result = ("ayes", "noes", "abstentions", "entitled", "needed")
-        seen |= {name: getattr(motion, name) for name in result}
+        data |= {name: getattr(motion, name) for name in result}
     elif motion.state == "voting":
-        voted = hall.voted(motion)
-        seen |= {"voted": len(voted), "may_vote": len(hall.voters(motion))}
+        voted = session_state.voted(motion)
+        data |= {"voted": len(voted), "may_vote": len(session_state.voters(motion))}
         if motion.form != "secret":
-            seen["voters"] = [m.name for m in hall.members if m.person_id in voted]
+            data["voters"] = [member.name for member in session_state.members if member.person_id in voted]
         if motion.form == "roll_call":
-            called = hall.turn(motion)
-            seen["called"] = called.name if called is not None else ""
-    return seen
+            called = session_state.turn(motion)
+            data["called"] = called.name if called is not None else ""
+    return data
 
 
-def _speaking(hall: SessionState, floor: Floor) -> dict[str, Any]:
+def _speaking(session_state: SessionState, floor: Floor) -> dict[str, Any]:
     """Serialise the current speech, the paused speech and the speaking queue."""
-    now = floor.now
+    current = floor.now
     return {
-        "now": _speech(hall, now) if now is not None else None,
-        "paused": _speech(hall, floor.paused) if floor.paused is not None else None,
-        "waiting": [_speech(hall, s) for s in floor.waiting],
+        "now": _speech(session_state, current) if current is not None else None,
+        "paused": _speech(session_state, floor.paused) if floor.paused is not None else None,
+        "waiting": [_speech(session_state, speech) for speech in floor.waiting],
     }
 
 
-def _speech(hall: SessionState, speech: Speech) -> dict[str, Any]:
+def _speech(session_state: SessionState, speech: Speech) -> dict[str, Any]:
     """Serialise a speech with its speaker and time limit."""
     until = None
     if speech.given_at is not None:
-        until = speech.given_at + timedelta(seconds=hall.session.speech_seconds + speech.paused_seconds)
+        until = speech.given_at + timedelta(
+            seconds=session_state.session.speech_seconds + speech.paused_seconds
+        )
     return {
         "number": speech.number,
-        "name": hall.names.get(speech.person_id, ""),
-        "member": list(hall.names).index(speech.person_id) if speech.person_id in hall.names else None,
+        "name": session_state.names.get(speech.person_id, ""),
+        "member": list(session_state.names).index(speech.person_id)
+        if speech.person_id in session_state.names
+        else None,
         "kind": speech.kind,
         "since": _at(speech.given_at),
         "until": _at(until),
-        "limit": hall.session.speech_seconds,
+        "limit": session_state.session.speech_seconds,
         "out_of_order": speech.out_of_order_reason,
     }
 
 
-def _presence(hall: SessionState) -> dict[str, list[str]]:
+def _presence(session_state: SessionState) -> dict[str, list[str]]:
     """Return the names of present members by attendance channel, and of the others under "absent"."""
-    here = hall.here
+    present = session_state.here
     by_channel = {
         channel: [
-            m.name for m in hall.members if m.person_id in here and here[m.person_id].channel == channel
+            member.name
+            for member in session_state.members
+            if member.person_id in present and present[member.person_id].channel == channel
         ]
         for channel in rules.CHANNELS
     }
-    return {**by_channel, "absent": [m.name for m in hall.members if m.person_id not in here]}
+    return {
+        **by_channel,
+        "absent": [member.name for member in session_state.members if member.person_id not in present],
+    }

@@ -48,14 +48,14 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
     """Render the chair's control page for a session; raises `Refused` unless the user may chair it."""
     session, place = queries.session_and_place(code)
     require(may(get_actor(), "session.chair", place.id, place.path), NOT_ALLOWED)
-    hall = halls.load_session_state(session)
+    session_state = halls.load_session_state(session)
     return render_template(
         "deliberation/council/live/chair.html",
         session=session,
         place=place,
-        hall=hall,
+        hall=session_state,
         **live_watch.shown_of(code),
-        count=hall.count(),
+        count=session_state.count(),
         shown=wording.format_stored_message,
         mark_of=hash_version,
         takes_topics=committee_limits.takes_topics(session),
@@ -64,7 +64,7 @@ def chair_page(code: str, move: Move | None = None, extra: list[str] | None = No
         ready=rules.may_check_in(now(), session.starts_at),
         past=now().astimezone(ZONE).date() > queries.day_of(session),
         started=now() >= session.starts_at,
-        expected=apology_queries.expected(hall),
+        expected=apology_queries.expected(session_state),
         rules=rules,
     )
 
@@ -79,20 +79,20 @@ def seat(code: str) -> Any:
 def seat_page(code: str, move: Move | None = None, extra: list[str] | None = None) -> str:
     """Render a member's own page for a session; raises `Refused` if the user is not one of its members."""
     session, place = queries.session_and_place(code)
-    hall = halls.load_session_state(session)
-    require(get_actor().id in hall.names, refusals.NO_SUCH_MEMBER)
+    session_state = halls.load_session_state(session)
+    require(get_actor().id in session_state.names, refusals.NO_SUCH_MEMBER)
     return render_template(
         "deliberation/council/live/seat.html",
         session=session,
         place=place,
-        hall=hall,
+        hall=session_state,
         **live_watch.shown_of(code),
-        count=hall.count(),
+        count=session_state.count(),
         shown=wording.format_stored_message,
         mark_of=hash_version,
         takes_topics=committee_limits.takes_topics(session),
         own=get_actor().id,
-        excused=get_actor().id in hall.excused,
+        excused=get_actor().id in session_state.excused,
         move=move or Move(None),
         extra=extra,
         rules=rules,
@@ -126,27 +126,29 @@ def ticked() -> list[int]:
     unknown or does not match its name.
     """
     tokens = [token for token in request.form.getlist("member")[:200] if token]
-    known = queries.named(tokens)
-    require(known.keys() >= set(tokens), refusals.NO_SUCH_MEMBER)
-    _require_seen([line.partition(" ")[::2] for line in request.form.getlist("seen")[:200]], known)
-    return [known[token][0] for token in tokens]
+    by_token = queries.named(tokens)
+    require(by_token.keys() >= set(tokens), refusals.NO_SUCH_MEMBER)
+    _require_seen([line.partition(" ")[::2] for line in request.form.getlist("seen")[:200]], by_token)
+    return [by_token[token][0] for token in tokens]
 
 
 def others() -> list[int]:
     """Return the person ids of the members that the submitted form lists but that were not selected."""
-    seen = dict(line.partition(" ")[::2] for line in request.form.getlist("listed")[:200])
-    known, out = queries.named(list(seen)), set(ticked())
-    _require_seen(seen.items(), known)
-    return [person for token in seen if (person := known[token][0]) not in out]
+    displayed = dict(line.partition(" ")[::2] for line in request.form.getlist("listed")[:200])
+    by_token, selected = queries.named(list(displayed)), set(ticked())
+    _require_seen(displayed.items(), by_token)
+    return [person for token in displayed if (person := by_token[token][0]) not in selected]
 
 
-def _require_seen(seen: Iterable[tuple[str, ...]], known: Mapping[str, tuple[int, str]]) -> None:
+def _require_seen(displayed: Iterable[tuple[str, ...]], by_token: Mapping[str, tuple[int, str]]) -> None:
     """Raise `Refused` (409) unless each submitted (token, displayed name) pair identifies the same member."""
-    unlike = {(token, name) for token, name in seen if token not in known or known[token][1] != name}
-    if unlike:
+    mismatches = {
+        (token, name) for token, name in displayed if token not in by_token or by_token[token][1] != name
+    }
+    if mismatches:
         members = member_queries.members_of(queries.session((request.view_args or {})["code"]))
-        named = {(m.token, m.name) for m in members if m.token in known}
-        require(unlike <= named, refusals.SEEN_ANOTHER)
+        current_names = {(member.token, member.name) for member in members if member.token in by_token}
+        require(mismatches <= current_names, refusals.SEEN_ANOTHER)
 
 
 def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
@@ -156,8 +158,8 @@ def ticked_or_me(session: CouncilSession) -> tuple[list[int], bool]:
     Any other empty selection raises `Refused` (422).
     """
     people = ticked()
-    own = "picks" not in request.form and get_actor().holds(frozenset({"council_member"}), session.path)
-    require(people or own, refusals.NOBODY_CHOSEN)
+    for_self = "picks" not in request.form and get_actor().holds(frozenset({"council_member"}), session.path)
+    require(people or for_self, refusals.NOBODY_CHOSEN)
     return people or [get_actor().id], not people
 
 
@@ -180,11 +182,11 @@ def check_in(code: str) -> Any:
         with begin_write() as at:
             actions.check_in_others(get_actor(), session, others(), at)
         return back(code, False)
-    people, own = ticked_or_me(session)
+    people, for_self = ticked_or_me(session)
     channel = chosen("channel", rules.CHANNELS) if "channel" in request.form else "online"
     with begin_write() as at:
         actions.check_in_all(get_actor(), session, people, channel, at)
-    return back(code, own)
+    return back(code, for_self)
 
 
 @bp.post("/sessions/<code>/leave")
@@ -192,11 +194,11 @@ def check_in(code: str) -> Any:
 def leave(code: str) -> Any:
     """Record that the members the chair selected, or the current member, have left the session."""
     session = queries.session(code)
-    people, own = ticked_or_me(session)
+    people, for_self = ticked_or_me(session)
     with begin_write() as at, live.together(get_actor(), session, at):
         for person in people:
             actions.leave(get_actor(), session, person, at)
-    return back(code, own)
+    return back(code, for_self)
 
 
 @bp.post("/sessions/<code>/recusals")
@@ -204,15 +206,17 @@ def leave(code: str) -> Any:
 def recuse(code: str) -> Any:
     """Recuse the current member, or the members the chair selected, from an agenda item."""
     session, form = queries.session(code), Recuse()
-    people, own = ticked_or_me(session)
+    people, for_self = ticked_or_me(session)
     item = queries.item(session.id, require_found(parse_integer(form.item.data or ""), refusals.WRONG_CHOICE))
 
-    def do(at: datetime) -> None:
+    def recuse_members(at: datetime) -> None:
         """Recuse each selected member from the agenda item."""
         for person in people:
             recusal_actions.recuse(get_actor(), session, item, person, form.reason.data or "", at)
 
-    return handle_form(form, do, again(code, own, form), lambda _: back(code, own), within=begin_write)
+    return handle_form(
+        form, recuse_members, again(code, for_self, form), lambda _: back(code, for_self), within=begin_write
+    )
 
 
 @bp.post("/sessions/<code>/open")

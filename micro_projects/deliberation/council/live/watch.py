@@ -106,25 +106,25 @@ class Watch:
 
         Raises `Refused` (404) if there is no such session.
         """
-        known = self._fresh(code)
-        if known is not None:
-            return known
+        cached = self._fresh(code)
+        if cached is not None:
+            return cached
         with self._lock:
-            asking = self._asking.setdefault(code, threading.Lock())
+            reload_lock = self._asking.setdefault(code, threading.Lock())
         try:
-            with asking:
+            with reload_lock:
                 return self._fresh(code) or self._ask(code)
         finally:
             with self._lock:
-                if not asking.locked():
+                if not reload_lock.locked():
                     self._asking.pop(code, None)
 
     def _fresh(self, code: str) -> Seen | None:
         """Return a council session's cached live state, or None if it is missing, expired or signalled as changed."""
-        known = self._known.get(code)
-        if known is None or known.mark is None or time.monotonic() - known.asked >= TRUSTED:
+        cached = self._known.get(code)
+        if cached is None or cached.mark is None or time.monotonic() - cached.asked >= TRUSTED:
             return None
-        return known if known.mark == self._bells.mark(code) else None
+        return cached if cached.mark == self._bells.mark(code) else None
 
     def _ask(self, code: str) -> Seen:
         """Load a council session's live state from the database, cache it and return it, evicting the oldest
@@ -135,16 +135,16 @@ class Watch:
             time.monotonic(),
         )  # read the marker first, so that a concurrent change triggers another reload
         version, text = read(code)
-        known = self._known.get(code)
-        if known is None or (known.version, known.text) != (version, text):
-            known = Seen(version, text, mark, at)
-        known.mark, known.asked = mark, at
+        cached = self._known.get(code)
+        if cached is None or (cached.version, cached.text) != (version, text):
+            cached = Seen(version, text, mark, at)
+        cached.mark, cached.asked = mark, at
         with self._lock:
-            self._known[code] = known
+            self._known[code] = cached
             self._known.move_to_end(code)
             while len(self._known) > KEPT:
                 self._known.popitem(last=False)
-        return known
+        return cached
 
 
 def read(code: str) -> tuple[int, str]:
@@ -167,8 +167,8 @@ def newest(code: str) -> Seen:
     watch = current_app.extensions.get("session_watch")
     if watch is None:
         watch = current_app.extensions.setdefault("session_watch", Watch(bells()))
-    seen: Seen = watch.newest(code)
-    return seen
+    snapshot: Seen = watch.newest(code)
+    return snapshot
 
 
 def shown_of(code: str) -> dict[str, Any]:

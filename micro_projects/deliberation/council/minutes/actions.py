@@ -75,14 +75,14 @@ def draft(by: Actor, session: CouncilSession, now: datetime) -> Minutes:
 
     The chair becomes a signer; so do the attending members if there are too few for a random draw.
     """
-    hall = halls.load_session_state(session)
-    minutes = _store_draft(by, hall, now)
+    session_state = halls.load_session_state(session)
+    minutes = _store_draft(by, session_state, now)
     assert session.chair_id is not None
-    people = [*hall.came, session.chair_id]
-    told = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
-    inbox.send_notification(people, told, f"/sessions/{session.code}/minutes", now)
-    if len(_drawable(hall, minutes)) <= rules.SIGNERS:
-        _signers_are(session, minutes, _drawable(hall, minutes), now)
+    people = [*session_state.came, session.chair_id]
+    message = build_message(notifications.DRAFTED, session=session.code, until=minutes.due_at)
+    inbox.send_notification(people, message, f"/sessions/{session.code}/minutes", now)
+    if len(_drawable(session_state, minutes)) <= rules.SIGNERS:
+        _signers_are(session, minutes, _drawable(session_state, minutes), now)
     return minutes
 
 
@@ -99,10 +99,10 @@ def publish_paper_minutes(by: Actor, chair: Actor, session: CouncilSession, now:
     _stand(by, session, minutes, "sign", now)
 
 
-def _store_draft(by: Actor, hall: halls.SessionState, now: datetime) -> Minutes:
+def _store_draft(by: Actor, session_state: halls.SessionState, now: datetime) -> Minutes:
     """Generate, store and return a session's draft minutes, with the chair as their first signer."""
-    session = hall.session
-    paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session, hall))]
+    session = session_state.session
+    paragraphs: list[Any] = [*drafting.draft(drafting_record.read(session, session_state))]
     minutes = Minutes(
         session_id=session.id,
         paragraphs=canonical.dump(paragraphs).decode(),
@@ -124,16 +124,18 @@ def _deadline(session: CouncilSession, now: datetime) -> datetime:
     return places.due_after(now, session.minutes_days)
 
 
-def _drawable(hall: halls.SessionState, minutes: Minutes) -> list[int]:
+def _drawable(session_state: halls.SessionState, minutes: Minutes) -> list[int]:
     """Return the person ids eligible to be drawn as signers: attendees other than the chair.
 
     A second round excludes the first round's signers if enough others remain.
     """
-    there = hall.there - {hall.session.chair_id}
-    came = [p for p in hall.came if p in there]
-    earlier = {line.person_id for line in queries.sign_lines(hall.session.id) if line.round < minutes.round}
-    fresh = [p for p in came if p not in earlier]
-    return fresh if len(fresh) >= rules.SIGNERS else came
+    attendee_ids = session_state.there - {session_state.session.chair_id}
+    attendees = [person_id for person_id in session_state.came if person_id in attendee_ids]
+    earlier = {
+        line.person_id for line in queries.sign_lines(session_state.session.id) if line.round < minutes.round
+    }
+    fresh = [person_id for person_id in attendees if person_id not in earlier]
+    return fresh if len(fresh) >= rules.SIGNERS else attendees
 
 
 def name_lot(by: Actor, session: CouncilSession, source: str, due_at: datetime | None, now: datetime) -> Lot:
@@ -163,12 +165,12 @@ def _prepare(
     """Create and return the random draw of members who will sign the minutes, from `people` (only those still in
     office, if enough are). `source` and `due_at` say where and when its public seed number appears.
     """
-    sitting = {m.person_id for m in queries.members(session.place_id, now.astimezone(ZONE).date())}
-    able = [one for one in people if one in sitting]
-    among = able if len(able) >= rules.SIGNERS else people
-    lot = lots.prepare(by, LOT_PURPOSE, session.subject, among, source, due_at, now)
-    minutes.lot_id = lot.id
-    return lot
+    sitting = {member.person_id for member in queries.members(session.place_id, now.astimezone(ZONE).date())}
+    in_office = [person_id for person_id in people if person_id in sitting]
+    candidates = in_office if len(in_office) >= rules.SIGNERS else people
+    draw = lots.prepare(by, LOT_PURPOSE, session.subject, candidates, source, due_at, now)
+    minutes.lot_id = draw.id
+    return draw
 
 
 def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime) -> bool:
@@ -179,8 +181,8 @@ def enter_number(by: Actor, session: CouncilSession, number: str, now: datetime)
     """
     permit(by, "minutes.enter_number", session.place_id, session.path)
     minutes = minutes_of(session)
-    lot = require_found(db.session.get(Lot, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT)
-    return lots.enter_number(by, lot, number, now)
+    draw = require_found(db.session.get(Lot, minutes.lot_id) if minutes.lot_id else None, refusals.NO_LOT)
+    return lots.enter_number(by, draw, number, now)
 
 
 def signers_drawn(lot: Lot, member_ids: Sequence[int], by: Actor, now: datetime) -> None:
@@ -195,8 +197,8 @@ def _signers_are(session: CouncilSession, minutes: Minutes, people: Sequence[int
     """Add the drawn members as signers of the minutes and notify them."""
     for person in people:
         _add_signer(minutes, person, "member")
-    told = build_message(notifications.SIGN, session=session.code, until=minutes.due_at)
-    inbox.send_notification(people, told, f"/sessions/{session.code}/minutes", now)
+    message = build_message(notifications.SIGN, session=session.code, until=minutes.due_at)
+    inbox.send_notification(people, message, f"/sessions/{session.code}/minutes", now)
 
 
 def _add_signer(minutes: Minutes, person_id: int, part: str) -> None:
@@ -220,14 +222,19 @@ def suggest(by: Actor, session: CouncilSession, paragraph: int, text: str, now: 
     minutes = minutes_of(session)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
     require(may_suggest(by, session), refusals.NOT_ATTENDEE)
-    drafts, asked = drafts_of(minutes), [c.row for c in queries.suggestions(session.id)]
+    drafts, suggestions = (
+        drafts_of(minutes),
+        [correction.row for correction in queries.suggestions(session.id)],
+    )
     require(1 <= paragraph <= len(drafts), refusals.NO_PARAGRAPH)
     require(text, refusals.EMPTY_TEXT)
-    before = minutes_rules.reads(drafts[paragraph - 1], [s for s in asked if s.paragraph == paragraph])
-    require(text != before, minutes_rules.UNCHANGED)
+    current_text = minutes_rules.reads(
+        drafts[paragraph - 1], [earlier for earlier in suggestions if earlier.paragraph == paragraph]
+    )
+    require(text != current_text, minutes_rules.UNCHANGED)
     suggestion = Suggestion(
         session_id=session.id,
-        number=1 + len(asked),
+        number=1 + len(suggestions),
         paragraph=paragraph,
         text=text,
         by_id=by.id,
@@ -258,7 +265,10 @@ def decide_suggestion(
     """
     permit(by, "minutes.decide_suggestion", session.place_id, session.path)
     require(session.state == "minutes_drafted", refusals.ALREADY_DECIDED)
-    row = next((s.row for s in queries.suggestions(session.id) if s.row.number == number), None)
+    row = next(
+        (correction.row for correction in queries.suggestions(session.id) if correction.row.number == number),
+        None,
+    )
     suggestion = require_found(row, refusals.NO_ITEM)
     require(suggestion.state == "open", refusals.ALREADY_DECIDED)
     require(accept or note, refusals.EMPTY_REASON)
@@ -283,9 +293,9 @@ def text_of(minutes: Minutes, corrections: Sequence[queries.Correction]) -> str:
     for number, paragraph in enumerate(drafts_of(minutes), 1):
         lines.append(f"{number}. {paragraph}")
         lines += [
-            drafting.correction(c.row.text, c.name).chinese()
-            for c in corrections
-            if c.row.paragraph == number and c.row.state == "accepted"
+            drafting.correction(correction.row.text, correction.name).chinese()
+            for correction in corrections
+            if correction.row.paragraph == number and correction.row.state == "accepted"
         ]
     return "\n".join(lines)
 
@@ -304,12 +314,16 @@ def sign(by: Actor, session: CouncilSession, now: datetime) -> bool:
     require(session.state == "minutes_drafted", refusals.MINUTES_STAND)
     minutes = minutes_of(session)
     corrections = queries.suggestions(session.id)
-    waiting = sum(c.row.state == "open" for c in corrections)
-    require(waiting == 0, refusals.OPEN_SUGGESTIONS, open=waiting)
+    open_count = sum(correction.row.state == "open" for correction in corrections)
+    require(open_count == 0, refusals.OPEN_SUGGESTIONS, open=open_count)
     text_hash = hash_of(text_of(minutes, corrections))
-    own = [s for s in queries.sign_lines(session.id) if s.round == minutes.round and s.person_id == by.id]
-    require(own, refusals.NOT_SIGNER)
-    require(all(line.text_hash != text_hash for line in own), refusals.ALREADY_SIGNED)
+    own_lines = [
+        signer
+        for signer in queries.sign_lines(session.id)
+        if signer.round == minutes.round and signer.person_id == by.id
+    ]
+    require(own_lines, refusals.NOT_SIGNER)
+    require(all(line.text_hash != text_hash for line in own_lines), refusals.ALREADY_SIGNED)
     db.session.add(Signature(session_id=session.id, person_id=by.id, text_hash=text_hash, at=now))
     db.session.flush()
     journal.write_audit_entry(by, "minutes.sign", session.ref, now, text=text_hash.hex())
@@ -324,9 +338,12 @@ def _stand_if_signed(
 
     If only a chair who has left office is missing, they are finalised with a reservation.
     """
-    lines = [s for s in queries.sign_lines(session.id) if s.round == minutes.round]
-    drawn, missing = sum(s.part == "member" for s in lines), [s for s in lines if s.text_hash != text_hash]
-    if any(s.part == "member" for s in missing):
+    lines = [signer for signer in queries.sign_lines(session.id) if signer.round == minutes.round]
+    drawn, missing = (
+        sum(signer.part == "member" for signer in lines),
+        [signer for signer in lines if signer.text_hash != text_hash],
+    )
+    if any(signer.part == "member" for signer in missing):
         return False
     if drawn < rules.SIGNERS and drawn < len(_drawable(halls.load_session_state(session), minutes)):
         return False
@@ -351,7 +368,7 @@ def deadline(by: Actor, session: CouncilSession, now: datetime) -> None:
         _stand(by, session, minutes, "stand", now)
         return
     corrections = queries.suggestions(session.id)
-    settled = all(c.row.state != "open" for c in corrections)
+    settled = all(correction.row.state != "open" for correction in corrections)
     text_hash = hash_of(text_of(minutes, corrections))
     if settled and _stand_if_signed(by, session, minutes, text_hash, "stand", now):
         return
@@ -373,32 +390,32 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
     `minutes_finalized`, which the public notice of the deliberation waits for.
     """
     minutes.stood_at = now
-    hall = halls.load_session_state(session)
-    decided = _stood_motions(hall)
+    session_state = halls.load_session_state(session)
+    decided = _stood_motions(session_state)
     corrections = queries.suggestions(session.id)
     journal.apply_transition(session, rules.SESSION, act, by=by, at=now, reservation=minutes.reservation)
     counts = {
         "session": session.code,
         "decided": len(decided),
-        "carried": sum(m.choice == "carry" for m in decided),
+        "carried": sum(motion.choice == "carry" for motion in decided),
     }
-    signed = FROM_PAPER if minutes.on_paper else STOOD
-    words = WITHOUT_CHAIR if without_chair(minutes) else RESERVED if minutes.reservation else signed
+    signed_msgid = FROM_PAPER if minutes.on_paper else STOOD
+    msgid = WITHOUT_CHAIR if without_chair(minutes) else RESERVED if minutes.reservation else signed_msgid
     disclose_about(
         session,
         "session.minutes",
-        build_message(words, **counts),
+        build_message(msgid, **counts),
         at=now,
         facts={
-            "corrections": [_correction_facts(c) for c in corrections],
-            "decided": [_motion_facts(hall, *one) for one in hall.decisive()],
+            "corrections": [_correction_facts(correction) for correction in corrections],
+            "decided": [_motion_facts(session_state, *decision) for decision in session_state.decisive()],
             "reservation": minutes.reservation,
             "session": session.code,
         },
         attachments={"minutes": ("text/plain", text_of(minutes, corrections).encode())},
     )
     inbox.send_notification(
-        hall.came,
+        session_state.came,
         build_message(notifications.MINUTES_STOOD, session=session.code),
         f"/sessions/{session.code}/minutes",
         now,
@@ -406,7 +423,7 @@ def _stand(by: Actor, session: CouncilSession, minutes: Minutes, act: str, now: 
     discussion_hooks.minutes_finalized.emit(session, decided, by, now)
 
 
-def _stood_motions(hall: halls.SessionState) -> list[StoodMotion]:
+def _stood_motions(session_state: halls.SessionState) -> list[StoodMotion]:
     """Return the outcome and vote counts of each motion that decided an agenda item."""
     return [
         StoodMotion(
@@ -418,7 +435,7 @@ def _stood_motions(hall: halls.SessionState) -> list[StoodMotion]:
             motion.abstentions or 0,
             item.text_zh,
         )
-        for item, motion, choice in hall.decisive()
+        for item, motion, choice in session_state.decisive()
     ]
 
 
@@ -433,7 +450,7 @@ def _correction_facts(correction: queries.Correction) -> dict[str, Any]:
     }
 
 
-def _motion_facts(hall: halls.SessionState, item: Any, motion: Any, choice: str) -> dict[str, Any]:
+def _motion_facts(session_state: halls.SessionState, item: Any, motion: Any, choice: str) -> dict[str, Any]:
     """Return the public log facts for a motion that decided an agenda item."""
     return {
         "abstain": motion.abstentions,
@@ -446,7 +463,7 @@ def _motion_facts(hall: halls.SessionState, item: Any, motion: Any, choice: str)
         "no": motion.noes,
         "purpose": item.purpose,
         "quorum": motion.quorum,
-        "recused": len(hall.recused(item)),
+        "recused": len(session_state.recused(item)),
         "text": item.text_zh,
         "yes": motion.ayes,
     }

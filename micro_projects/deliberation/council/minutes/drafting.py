@@ -32,11 +32,11 @@ def draft(record: Record) -> list[Paragraph]:
     """
     # A paper record says who missed each vote, but not when they came or left.
     course = _describe_entry(record, record.paper) if record.paper else _on_the_way(record)
-    told = [_how(record), _present(record), course, *items(record)]
+    paragraphs = [_how(record), _present(record), course, *items(record)]
     if not record.hall.items:
-        told.append([build_message(words.NOTHING)])
-    told.append(_ended(record))
-    return [kept(*sentences) for sentences in told if sentences]
+        paragraphs.append([build_message(words.NOTHING)])
+    paragraphs.append(_ended(record))
+    return [kept(*sentences) for sentences in paragraphs if sentences]
 
 
 def _how(record: Record) -> list[Sentence]:
@@ -52,8 +52,8 @@ def _how(record: Record) -> list[Sentence]:
         "venue": session.venue,
         "chair": record.chair,
     }
-    how = Sentence(words.HELD[session.form], facts)
-    return [how, build_message(words.THIRD)] if session.third else [how]
+    sentence = Sentence(words.HELD[session.form], facts)
+    return [sentence, build_message(words.THIRD)] if session.third else [sentence]
 
 
 def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
@@ -70,52 +70,66 @@ def _describe_entry(record: Record, paper: PaperRecord) -> list[Sentence]:
 
 def _present(record: Record) -> list[Sentence]:
     """Draft the sentences on the opening quorum, attendance, absences and observers."""
-    hall = record.hall
-    opening = next(c for c in record.checks if c.occasion == "opening")
+    session_state = record.hall
+    opening = next(check for check in record.checks if check.occasion == "opening")
     quorum = words.PAPER_QUORUM if record.paper else words.QUORUM
-    said = [build_message(quorum, base=opening.base, needed=opening.needed, present=opening.present)]
-    first = _at_opening(record)
+    sentences = [build_message(quorum, base=opening.base, needed=opening.needed, present=opening.present)]
+    at_opening = _at_opening(record)
     for channel, text in words.CAME.items():
-        said += _named(text, [hall.named[a.person_id] for a in first if a.channel == channel])
-    there = hall.there
-    said += _named(words.ABSENT, [m.name for m in hall.members if m.person_id not in there])
+        sentences += _named(
+            text,
+            [
+                session_state.named[attendance.person_id]
+                for attendance in at_opening
+                if attendance.channel == channel
+            ],
+        )
+    attendee_ids = session_state.there
+    sentences += _named(
+        words.ABSENT,
+        [member.name for member in session_state.members if member.person_id not in attendee_ids],
+    )
     observers = record.observers
     return [
-        *said,
+        *sentences,
         build_message(words.OBSERVERS, count=observers) if observers else build_message(words.NO_OBSERVERS),
     ]
 
 
 def _at_opening(record: Record) -> list[Attendance]:
     """Return the attendance rows of the members present when the session opened, in seat order."""
-    hall, opened = record.hall, record.hall.session.opened_at
+    session_state, opened = record.hall, record.hall.session.opened_at
     assert opened is not None
     if record.paper:
-        return [hall.came[person] for person in record.paper.proceedings.attendance]
-    there = {
-        a.person_id: a
-        for a in hall.attendance
-        if a.came_at <= opened and (a.left_at is None or a.left_at > opened)
+        return [session_state.came[person] for person in record.paper.proceedings.attendance]
+    present = {
+        attendance.person_id: attendance
+        for attendance in session_state.attendance
+        if attendance.came_at <= opened and (attendance.left_at is None or attendance.left_at > opened)
     }
-    return [there[person] for person in hall.named if person in there]
+    return [present[person] for person in session_state.named if person in present]
 
 
 def _on_the_way(record: Record) -> list[Sentence]:
     """Return sentences for arrivals, departures and quorum changes after the opening, in chronological order."""
-    hall, session = record.hall, record.hall.session
+    session_state, session = record.hall, record.hall.session
     assert session.opened_at is not None
     moves = []
-    for a in hall.attendance:
-        name = hall.named.get(a.person_id, "")
-        if a.came_at > session.opened_at:
-            moves.append((a.came_at, words.LATE[a.channel], name))
-        if a.left_at is not None and session.opened_at < a.left_at < (session.ended_at or a.left_at):
-            moves.append((a.left_at, words.LEFT, name))
-    moves = sorted((m for m in moves if m[2]), key=lambda m: m[0])
+    for attendance in session_state.attendance:
+        name = session_state.named.get(attendance.person_id, "")
+        if attendance.came_at > session.opened_at:
+            moves.append((attendance.came_at, words.LATE[attendance.channel], name))
+        if attendance.left_at is not None and session.opened_at < attendance.left_at < (
+            session.ended_at or attendance.left_at
+        ):
+            moves.append((attendance.left_at, words.LEFT, name))
+    moves = sorted((move for move in moves if move[2]), key=lambda move: move[0])
     events: list[tuple[datetime, int, Sentence]] = []
-    for (time, text), group in groupby(moves, key=lambda m: (_clock(m[0]), m[1])):
+    for (time, text), group in groupby(moves, key=lambda move: (_clock(move[0]), move[1])):
         people = list(group)
-        events.append((people[-1][0], 0, build_message(text, time=time, names=listed(m[2] for m in people))))
+        events.append(
+            (people[-1][0], 0, build_message(text, time=time, names=listed(move[2] for move in people)))
+        )
     for change in record.quorum:
         facts: dict[str, Any] = {"time": _clock(change.at), "present": change.present}
         if not change.met:
@@ -126,8 +140,8 @@ def _on_the_way(record: Record) -> list[Sentence]:
 
 def _end(start: datetime, end: datetime) -> Any:
     """Return the end time as a message argument: ``HH:MM``, or a full timestamp if it falls on a later day."""
-    same = start.astimezone(ZONE).date() == end.astimezone(ZONE).date()
-    return _clock(end) if same else {"moment": end.isoformat()}
+    same_day = start.astimezone(ZONE).date() == end.astimezone(ZONE).date()
+    return _clock(end) if same_day else {"moment": end.isoformat()}
 
 
 def _clock(at: datetime) -> str:
@@ -147,22 +161,22 @@ def listed(names: Iterable[str]) -> dict[str, list[str]]:
 
 def _ended(record: Record) -> list[Sentence]:
     """Draft the closing sentences: decisions taken, items postponed and the final quorum count."""
-    hall, session = record.hall, record.hall.session
-    decided = hall.decisive()
-    said = []
-    if hall.items:
+    session_state, session = record.hall, record.hall.session
+    decided = session_state.decisive()
+    sentences = []
+    if session_state.items:
         carried = sum(choice_of(motion) == "carry" for _, motion, _ in decided)
-        said.append(build_message(words.DECIDED, decided=len(decided), carried=carried))
-    later = [str(i.number) for i in hall.items if i.state == "put_off"]
-    if later:
-        said.append(build_message(words.NEXT_TIME, items=listed(later)))
-    ends = [c for c in record.checks if c.occasion == "closing"]
-    if ends and not record.paper:
-        last = ends[-1]
+        sentences.append(build_message(words.DECIDED, decided=len(decided), carried=carried))
+    postponed = [str(item.number) for item in session_state.items if item.state == "put_off"]
+    if postponed:
+        sentences.append(build_message(words.NEXT_TIME, items=listed(postponed)))
+    closing_checks = [check for check in record.checks if check.occasion == "closing"]
+    if closing_checks and not record.paper:
+        last = closing_checks[-1]
         short = last.present < last.needed
         if short and session.quorum_lost_at is not None and record.quorum and not record.quorum[-1].met:
             waited = (last.at - record.quorum[-1].at).total_seconds() // 60
-            said += [build_message(words.WAITED, minutes=int(waited))] if waited >= 1 else []
+            sentences += [build_message(words.WAITED, minutes=int(waited))] if waited >= 1 else []
         text = words.SHORT if short else words.CLOSED
-        said.append(build_message(text, base=last.base, needed=last.needed, present=last.present))
-    return [*said, build_message(words.REPORTED)] if session.form == "committee" else said
+        sentences.append(build_message(text, base=last.base, needed=last.needed, present=last.present))
+    return [*sentences, build_message(words.REPORTED)] if session.form == "committee" else sentences

@@ -21,29 +21,31 @@ def items(record: Record) -> Iterator[list[Sentence]]:
     for item in record.hall.items:
         motions = record.hall.motions_on(item)
         yield _head(record, item)
-        for motion in (m for m in motions if m.kind == "recuse"):
+        for motion in (candidate for candidate in motions if candidate.kind == "recuse"):
             yield _motion(record, item, motion)
-        talked = _discussion(record, item)
-        yield talked
-        for motion in (m for m in motions if m.kind != "recuse"):
+        discussion = _discussion(record, item)
+        yield discussion
+        for motion in (candidate for candidate in motions if candidate.kind != "recuse"):
             yield _motion(record, item, motion)
         if item.state == "put_off":
-            yield [build_message(_why_put_off(record.hall, item, motions, talked))]
+            yield [build_message(_why_put_off(record.hall, item, motions, discussion))]
 
 
-def _why_put_off(hall: SessionState, item: AgendaItem, motions: list[Motion], talked: list[Sentence]) -> str:
+def _why_put_off(
+    session_state: SessionState, item: AgendaItem, motions: list[Motion], discussion: list[Sentence]
+) -> str:
     """Return the message id of the sentence in the minutes that explains why an agenda item was postponed.
 
-    `talked` holds the sentences on its discussion.
+    `discussion` holds the sentences on its discussion.
     """
-    if hall.overtaken(item):
+    if session_state.overtaken(item):
         return words.OVERTAKEN
-    if any(m.state == "lapsed" and m.reason == rules.REPLACED for m in motions):
+    if any(motion.state == "lapsed" and motion.reason == rules.REPLACED for motion in motions):
         return words.REPLACED
-    few = any(hall.count(item, m).base < rules.SMALLEST_BASE for m in motions)
-    if few and hall.session.form == "committee":
+    too_few = any(session_state.count(item, motion).base < rules.SMALLEST_BASE for motion in motions)
+    if too_few and session_state.session.form == "committee":
         return words.TO_COUNCIL
-    return words.PUT_OFF if motions or talked else words.NOT_TAKEN_UP
+    return words.PUT_OFF if motions or discussion else words.NOT_TAKEN_UP
 
 
 def _quoted(msgid: str, facts: str) -> dict[str, Any]:
@@ -53,28 +55,28 @@ def _quoted(msgid: str, facts: str) -> dict[str, Any]:
 
 def _head(record: Record, item: AgendaItem) -> list[Sentence]:
     """Draft an agenda item's opening sentences: title, papers, recusals and challenges."""
-    said = [build_message(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
+    sentences = [build_message(words.ITEM, number=item.number, title=_quoted(item.title, item.title_facts))]
     if item.paper_hash is not None and record.hall.motions_on(item) and not record.paper:
-        said.append(build_message(words.PAPERS))
+        sentences.append(build_message(words.PAPERS))
     if item.taken_with is not None and item.state == "decided":
-        said.append(build_message(words.JOINED, number=item.taken_with))
-    for stood in record.hall.recusals.get(item.id, ()):
-        if stood.source == "declared" and record.paper and not stood.reason:
-            said.append(build_message(words.NOTED_WITHOUT_REASON, name=stood.name))
-        elif stood.source == "declared":
-            how = words.NOTED if (item.number, stood.person_id) in record.noted else words.DECLARED
-            said.append(build_message(how, name=stood.name, reason=_unstopped(stood.reason)))
-        elif stood.source == "found":
-            said.append(build_message(words.FOUND[stood.reason], name=stood.name))
-    told = set()
-    for challenge in (c for c in record.challenges if c.item_id == item.id):
-        if challenge.person_id not in told:
+        sentences.append(build_message(words.JOINED, number=item.taken_with))
+    for recusal in record.hall.recusals.get(item.id, ()):
+        if recusal.source == "declared" and record.paper and not recusal.reason:
+            sentences.append(build_message(words.NOTED_WITHOUT_REASON, name=recusal.name))
+        elif recusal.source == "declared":
+            msgid = words.NOTED if (item.number, recusal.person_id) in record.noted else words.DECLARED
+            sentences.append(build_message(msgid, name=recusal.name, reason=_unstopped(recusal.reason)))
+        elif recusal.source == "found":
+            sentences.append(build_message(words.FOUND[recusal.reason], name=recusal.name))
+    mentioned_ids = set()
+    for challenge in (candidate for candidate in record.challenges if candidate.item_id == item.id):
+        if challenge.person_id not in mentioned_ids:
             name = record.hall.named.get(challenge.person_id, challenge.name)
-            said.append(build_message(words.CHALLENGED, name=name))
+            sentences.append(build_message(words.CHALLENGED, name=name))
             if challenge.state == "moot" and challenge.person_id in record.hall.recused(item):
-                said.append(build_message(words.MOOT, name=name))
-            told.add(challenge.person_id)
-    return said
+                sentences.append(build_message(words.MOOT, name=name))
+            mentioned_ids.add(challenge.person_id)
+    return sentences
 
 
 def _unstopped(text: str) -> str:
@@ -84,24 +86,24 @@ def _unstopped(text: str) -> str:
 
 def _discussion(record: Record, item: AgendaItem) -> list[Sentence]:
     """Return sentences naming an item's speakers in order; consecutive ordinary speakers share one sentence."""
-    given = sorted(
+    ordered = sorted(
         (
-            (s.given_at, s.number, s)
-            for s in record.speeches
-            if s.item_id == item.id and s.given_at is not None
+            (speech.given_at, speech.number, speech)
+            for speech in record.speeches
+            if speech.item_id == item.id and speech.given_at is not None
         ),
-        key=lambda one: one[:2],
+        key=lambda entry: entry[:2],
     )
-    said: list[Sentence] = []
-    for usual, group in groupby((s for _, _, s in given), key=_in_turn):
+    sentences: list[Sentence] = []
+    for is_ordinary, group in groupby((speech for _, _, speech in ordered), key=_in_turn):
         speeches = list(group)
-        if usual:
-            names = list(dict.fromkeys(_name(record.hall, s) for s in speeches))
+        if is_ordinary:
+            names = list(dict.fromkeys(_name(record.hall, speech) for speech in speeches))
             text = words.SPOKE if len(names) == 1 else words.SPOKE_IN_TURN
-            said.append(build_message(text, names={"names": names}))
+            sentences.append(build_message(text, names={"names": names}))
         else:
-            said += [sentence for s in speeches for sentence in _unusual(record.hall, s)]
-    return said
+            sentences += [sentence for speech in speeches for sentence in _unusual(record.hall, speech)]
+    return sentences
 
 
 def _in_turn(speech: Speech) -> bool:
@@ -111,11 +113,11 @@ def _in_turn(speech: Speech) -> bool:
     return speech.kind == "speech" and not speech.out_of_order_reason and not speech.said
 
 
-def _unusual(hall: SessionState, speech: Speech) -> Iterator[Sentence]:
+def _unusual(session_state: SessionState, speech: Speech) -> Iterator[Sentence]:
     """Yield the minutes' sentences for a speech that was given the floor out of turn, was summarised or raised a
     point of order.
     """
-    name = _name(hall, speech)
+    name = _name(session_state, speech)
     if speech.out_of_order_reason:
         yield build_message(words.OUT_OF_ORDER, name=name, reason=_unstopped(speech.out_of_order_reason))
     if speech.said:
@@ -126,93 +128,111 @@ def _unusual(hall: SessionState, speech: Speech) -> Iterator[Sentence]:
         yield build_message(words.RULED[speech.ruling], name=name, **facts)
 
 
-def _name(hall: SessionState, speech: Speech) -> str:
+def _name(session_state: SessionState, speech: Speech) -> str:
     """Return the speaker's name, or "" if it is unknown."""
-    return hall.named.get(speech.person_id, "")
+    return session_state.named.get(speech.person_id, "")
 
 
 def _motion(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences on one motion: how it was moved, who seconded it and its outcome."""
-    hall = record.hall
-    said = [_opener(hall, item, motion)]
-    if motion.seconded_by is not None and not motion.part and not _replaces(hall, item, motion):
-        said.append(build_message(words.SECONDED, seconder=hall.named.get(motion.seconded_by, "")))
+    session_state = record.hall
+    sentences = [_opener(session_state, item, motion)]
+    if motion.seconded_by is not None and not motion.part and not _replaces(session_state, item, motion):
+        sentences.append(
+            build_message(words.SECONDED, seconder=session_state.named.get(motion.seconded_by, ""))
+        )
     if motion.state in ("carried", "lost"):
-        said += _vote(record, item, motion)
+        sentences += _vote(record, item, motion)
     elif motion.state in words.RESULT:
-        said.append(build_message(words.RESULT[motion.state]))
-    return said
+        sentences.append(build_message(words.RESULT[motion.state]))
+    return sentences
 
 
-def _opener(hall: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
+def _opener(session_state: SessionState, item: AgendaItem, motion: Motion) -> Sentence:
     """Draft the sentence that introduces a motion and quotes its text."""
     text = _quoted(motion.text, motion.text_facts)
     if motion.kind == "recuse":
         return build_message(words.PUT_RECUSAL, text=text)
-    if _replaces(hall, item, motion):
+    if _replaces(session_state, item, motion):
         return build_message(words.AS_AMENDED, text=text)
     if motion.part:
         return build_message(words.PART, part=motion.part, text=text)
     if motion.moved_by is None:
         return build_message(words.PUT, text=text)
-    return build_message(words.MOVED[motion.kind], mover=hall.named.get(motion.moved_by, ""), text=text)
+    return build_message(
+        words.MOVED[motion.kind], mover=session_state.named.get(motion.moved_by, ""), text=text
+    )
 
 
-def _replaces(hall: SessionState, item: AgendaItem, motion: Motion) -> bool:
+def _replaces(session_state: SessionState, item: AgendaItem, motion: Motion) -> bool:
     """Return whether `motion` is the new text of a main motion that resulted from a carried amendment."""
     return motion.kind == "main" and any(
         other.kind == "amendment"
         and other.state == "carried"
         and other.number < motion.number
         and (other.text, other.text_facts) == (motion.text, motion.text_facts)
-        for other in hall.motions_on(item)
+        for other in session_state.motions_on(item)
     )
 
 
 def _vote(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences on a motion's vote: method, quorum, counts and result."""
-    hall = record.hall
+    session_state = record.hall
     counts: Mapping[str, Any] = {
         "base": motion.base,
         "quorum": motion.quorum,
         "entitled": motion.entitled,
         "needed": motion.needed,
     }
-    said = []
+    sentences = []
     if motion.secret_asked_by is not None:
-        said.append(build_message(words.SECRET_ASKED, name=hall.named.get(motion.secret_asked_by, "")))
-    said += [
+        sentences.append(
+            build_message(words.SECRET_ASKED, name=session_state.named.get(motion.secret_asked_by, ""))
+        )
+    sentences += [
         build_message(words.CALLED[motion.form], **counts),
         build_message(words.COUNTED, yes=motion.ayes, no=motion.noes, abstain=motion.abstentions),
     ]
     if motion.form == "secret":
-        left = (motion.entitled or 0) - sum(n or 0 for n in (motion.ayes, motion.noes, motion.abstentions))
-        said += [build_message(words.NOT_CAST, count=left)] if left else []
+        not_cast = (motion.entitled or 0) - sum(
+            count or 0 for count in (motion.ayes, motion.noes, motion.abstentions)
+        )
+        sentences += [build_message(words.NOT_CAST, count=not_cast)] if not_cast else []
     else:
-        said += _by_name(record, item, motion)
+        sentences += _by_name(record, item, motion)
     tied = motion.state == "lost" and motion.ayes == motion.noes
-    return [*said, build_message(words.TIED if tied else words.RESULT[motion.state])]
+    return [*sentences, build_message(words.TIED if tied else words.RESULT[motion.state])]
 
 
 def _by_name(record: Record, item: AgendaItem, motion: Motion) -> list[Sentence]:
     """Draft the sentences naming how each member voted and who was present but did not vote."""
-    hall = record.hall
-    votes, said = hall.votes.get(motion.id, []), []
+    session_state = record.hall
+    votes, sentences = session_state.votes.get(motion.id, []), []
     for choice in rules.VOTES:
-        names = [v.name for v in votes if v.choice == choice]
+        names = [vote.name for vote in votes if vote.choice == choice]
         if names:
-            said.append(build_message(words.BY_NAME[choice], names={"names": names}))
-    aside = hall.recusals.get(item.id, ())  # includes former members
-    out = {v.person_id for v in votes} | {one.person_id for one in aside} | {motion.target_id}
+            sentences.append(build_message(words.BY_NAME[choice], names={"names": names}))
+    recusals = session_state.recusals.get(item.id, ())  # includes former members
+    excluded_ids = (
+        {vote.person_id for vote in votes} | {recusal.person_id for recusal in recusals} | {motion.target_id}
+    )
     if record.paper:
-        away = [hall.named[person] for person in record.paper.proceedings.attendance if person not in out]
-        return [*said, build_message(words.AWAY, names={"names": away})] if away else said
+        away = [
+            session_state.named[person]
+            for person in record.paper.proceedings.attendance
+            if person not in excluded_ids
+        ]
+        return [*sentences, build_message(words.AWAY, names={"names": away})] if away else sentences
     at = motion.declared_at
     assert at is not None
     silent = [
-        hall.named[a.person_id]
-        for a in hall.attendance
-        if a.came_at <= at and (a.left_at is None or a.left_at > at)
-        if a.person_id not in out and a.person_id in hall.named
+        session_state.named[attendance.person_id]
+        for attendance in session_state.attendance
+        if attendance.came_at <= at and (attendance.left_at is None or attendance.left_at > at)
+        if attendance.person_id not in excluded_ids and attendance.person_id in session_state.named
     ]
-    return [*said, build_message(words.SILENT[motion.form], names={"names": silent})] if silent else said
+    return (
+        [*sentences, build_message(words.SILENT[motion.form], names={"names": silent})]
+        if silent
+        else sentences
+    )

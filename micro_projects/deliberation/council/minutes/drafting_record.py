@@ -58,7 +58,7 @@ class Record:
 
 def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Record:
     """Load the `Record` for drafting a session's minutes. Pass `hall` to reuse an already loaded session state."""
-    places = observer_queries.observers(session)
+    observers = observer_queries.observers(session)
     paper = find_record(session.id)
     return Record(
         hall=hall or halls.load_session_state(session),
@@ -69,7 +69,7 @@ def read(session: CouncilSession, hall: halls.SessionState | None = None) -> Rec
         challenges=recusal_queries.challenges_in(session.id),
         quorum=_quorum(session),
         noted=_noted(session),
-        observers=sum(one.seat is not None for one in places),
+        observers=sum(observer.seat is not None for observer in observers),
         paper=paper if paper and paper.confirmed else None,
     )
 
@@ -91,15 +91,15 @@ def _acts(session: CouncilSession, acts: Collection[str]) -> list[tuple[JournalE
 def _quorum(session: CouncilSession) -> list[QuorumChange]:
     """Return the moments at which the session lost or regained its quorum, from the audit trail."""
     return [
-        QuorumChange(entry.at, QUORUM[entry.act], known["present"], known["needed"])
-        for entry, known in _acts(session, QUORUM)
+        QuorumChange(entry.at, QUORUM[entry.act], facts["present"], facts["needed"])
+        for entry, facts in _acts(session, QUORUM)
     ]
 
 
 def _noted(session: CouncilSession) -> frozenset[tuple[int, int]]:
     """Return (item number, person id) for each recusal that someone else entered on the member's behalf."""
     return frozenset(
-        (known["item"], known["person"])
-        for entry, known in _acts(session, ("session.recuse",))
-        if entry.person_id != known["person"]
+        (facts["item"], facts["person"])
+        for entry, facts in _acts(session, ("session.recuse",))
+        if entry.person_id != facts["person"]
     )

@@ -35,19 +35,25 @@ def reads(draft: str, suggested: Iterable[Suggested], at: datetime | None = None
     draft.
     """
     accepted = [
-        s
-        for s in suggested
-        if s.state == "accepted" and s.decided_at is not None and (at is None or s.decided_at <= at)
+        correction
+        for correction in suggested
+        if correction.state == "accepted"
+        and correction.decided_at is not None
+        and (at is None or correction.decided_at <= at)
     ]
-    last = max(accepted, key=lambda s: (s.decided_at, s.number), default=None)
+    last = max(accepted, key=lambda correction: (correction.decided_at, correction.number), default=None)
     return last.text if last is not None else draft
 
 
 def tracked(drafts: Sequence[str], suggested: Sequence[Suggested]) -> dict[int, Tracked]:
     """Return each correction's diff against its paragraph as it read when proposed, keyed by correction number."""
-    found = {}
-    for one in suggested:
-        beside = [s for s in suggested if s.paragraph == one.paragraph and s.number != one.number]
-        base = reads(drafts[one.paragraph - 1], beside, one.at)
-        found[one.number] = Tracked(one.number, changes(base, one.text))
-    return found
+    diffs = {}
+    for correction in suggested:
+        siblings = [
+            other
+            for other in suggested
+            if other.paragraph == correction.paragraph and other.number != correction.number
+        ]
+        base = reads(drafts[correction.paragraph - 1], siblings, correction.at)
+        diffs[correction.number] = Tracked(correction.number, changes(base, correction.text))
+    return diffs

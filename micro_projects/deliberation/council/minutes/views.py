@@ -35,19 +35,24 @@ def minutes(code: str) -> Any:
 def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
     """Render a session's minutes with their corrections, signatures and the forms the viewer may use."""
     session, place = queries.session_and_place(code)
-    rows = minutes_actions.minutes_of(session)
-    who = get_actor_or_none()
-    lines = member_queries.signers(session, rows.round)
+    minutes_row = minutes_actions.minutes_of(session)
+    actor = get_actor_or_none()
+    lines = member_queries.signers(session, minutes_row.round)
     corrections = queries.suggestions(session.id)
-    text_hash = minutes_actions.hash_of(minutes_actions.text_of(rows, corrections))
+    text_hash = minutes_actions.hash_of(minutes_actions.text_of(minutes_row, corrections))
     record_version(_accepted(corrections))
     drafted = session.state == "minutes_drafted"
-    drafts, rows_of = minutes_actions.drafts_of(rows), [c.row for c in corrections]
+    drafts, suggestions = (
+        minutes_actions.drafts_of(minutes_row),
+        [correction.row for correction in corrections],
+    )
     current = [
-        minutes_rules.reads(draft, [s for s in rows_of if s.paragraph == n])
-        for n, draft in enumerate(drafts, 1)
+        minutes_rules.reads(
+            draft, [suggestion for suggestion in suggestions if suggestion.paragraph == number]
+        )
+        for number, draft in enumerate(drafts, 1)
     ]
-    lot = queries.lot(rows.lot_id) if drafted else None
+    draw = queries.lot(minutes_row.lot_id) if drafted else None
     context = {
         "name_lot": NameLot(),
         "number": Number(),
@@ -59,26 +64,28 @@ def _page(code: str, extra: list[str] | None = None, **forms: Any) -> str:
         "deliberation/council/minutes.html",
         session=session,
         place=place,
-        minutes=rows,
-        paragraphs=wording.paragraphs_shown(rows),
+        minutes=minutes_row,
+        paragraphs=wording.paragraphs_shown(minutes_row),
         corrections=corrections,
-        tracked=minutes_rules.tracked(drafts, rows_of),
+        tracked=minutes_rules.tracked(drafts, suggestions),
         current=current,
         editing=_editing(len(drafts), context["suggest"]),
         lines=lines,
         text_hash=text_hash,
-        standing=wording.standing(rows, drafted),
-        late=wording.is_late(rows, drafted),
-        lot=lot,
+        standing=wording.standing(minutes_row, drafted),
+        late=wording.is_late(minutes_row, drafted),
+        lot=draw,
         drafted=drafted,
-        must_sign=any(s.person_id == who.person_id and s.text_hash != text_hash for s in lines)
-        if who and may(who, "minutes.sign", place.id, place.path)
+        must_sign=any(
+            signer.person_id == actor.person_id and signer.text_hash != text_hash for signer in lines
+        )
+        if actor and may(actor, "minutes.sign", place.id, place.path)
         else False,
-        moderates=may(who, "minutes.name_lot", place.id, place.path),
-        enters=may(who, "minutes.enter_number", place.id, place.path),
-        reads_record=may(who, "session.read_record", place.id, place.path),
-        may_suggest=bool(who and drafted and minutes_actions.may_suggest(who, session)),
-        number_ready=bool(lot and lot.number_due_at <= now()),
+        moderates=may(actor, "minutes.name_lot", place.id, place.path),
+        enters=may(actor, "minutes.enter_number", place.id, place.path),
+        reads_record=may(actor, "session.read_record", place.id, place.path),
+        may_suggest=bool(actor and drafted and minutes_actions.may_suggest(actor, session)),
+        number_ready=bool(draw and draw.number_due_at <= now()),
         extra=extra,
         **context,
     )
@@ -89,18 +96,16 @@ def _accepted(corrections: list[queries.Correction]) -> int:
 
     This serves as the signed text's version, since nothing else changes it.
     """
-    return sum(one.row.state == "accepted" for one in corrections)
+    return sum(correction.row.state == "accepted" for correction in corrections)
 
 
 def _editing(paragraphs: int, form: Suggest) -> int:
     """Return the number of the minutes' paragraph being corrected, from the submitted form or the query string; 0
     if none or out of range.
     """
-    typed = request.args.get("paragraph", "")
-    asked = form.paragraph.data or (
-        int(typed) if typed.isascii() and typed.isdigit() and len(typed) < 4 else 0
-    )
-    return asked if 1 <= asked <= paragraphs else 0
+    raw = request.args.get("paragraph", "")
+    number = form.paragraph.data or (int(raw) if raw.isascii() and raw.isdigit() and len(raw) < 4 else 0)
+    return number if 1 <= number <= paragraphs else 0
 
 
 def _done(code: str) -> Any:
@@ -174,14 +179,14 @@ def sign(code: str) -> Any:
     """Sign the minutes, provided that they have not changed since the page was shown."""
     session = queries.session(code)
 
-    def do(at: datetime) -> None:
+    def sign_minutes(at: datetime) -> None:
         """Sign the minutes, unless the accepted corrections changed after the page was loaded."""
         require_unchanged(_accepted(queries.suggestions(session.id)))
         minutes_actions.sign(get_actor(), session, at)
 
     return handle_form(
         None,
-        do,
+        sign_minutes,
         lambda refused: _page(code, format_refusal_lines(refused)),
         lambda _: _done(code),
         within=publish,

@@ -51,8 +51,8 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     """
     permit(by, "item.open", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.load_session_state(session)
-    require(hall.current is None, refusals.OTHER_ITEM_OPEN)
+    session_state = halls.load_session_state(session)
+    require(session_state.current is None, refusals.OTHER_ITEM_OPEN)
     if not papers_fresh(item, session.place_id, now):
         early = (item.purpose, item.subject_id) in upcoming.find_earliest_times(session.place_id)
         raise Refused(upcoming.NOT_READY if early else refusals.NOT_DUE_ANY_MORE)
@@ -60,9 +60,9 @@ def open_item(by: Actor, session: CouncilSession, item: AgendaItem, now: datetim
     journal.apply_transition(item, rules.ITEM, "open", by=by, at=now, session=session.code)
     recusal_actions.find_recusals(session, item, now)
     for challenge in recusal_queries.open_challenges(item.id):
-        put_recusal(by, session, hall, item, challenge, now)
+        put_recusal(by, session, session_state, item, challenge, now)
     if item.purpose != rules.FREE:
-        motion = new_motion(session, hall, item, "main", item.text, item.text_facts, now)
+        motion = new_motion(session, session_state, item, "main", item.text, item.text_facts, now)
         journal.apply_transition(motion, rules.MOTION, "put", by=by, at=now, session=session.code)
 
 
@@ -107,9 +107,9 @@ def is_among(item: AgendaItem, waiting: Sequence[AgendaDue]) -> bool:
 
 def _says_the_same(item: AgendaItem, text: Sentence) -> bool:
     """Return whether `text` matches the item's motion text, ignoring redaction of its reason and known rewordings."""
-    called = json.loads(item.text_facts).get("reason")
-    if called is not None and WITHHELD in (called, text.facts.get("reason")):
-        text = Sentence(text.msgid, {**text.facts, "reason": called})
+    circulated_reason = json.loads(item.text_facts).get("reason")
+    if circulated_reason is not None and WITHHELD in (circulated_reason, text.facts.get("reason")):
+        text = Sentence(text.msgid, {**text.facts, "reason": circulated_reason})
     if REWORDED_MOTIONS.get(item.text) == text.msgid:
         text = Sentence(item.text, text.facts)
     return text.chinese() == item.text_zh
@@ -133,17 +133,17 @@ def move_motion(
     number of the motion to amend, by default the next one to be voted on.
     """
     permit(by, "motion.move", session.place_id, session.path)
-    hall, mover = _speaking(by, session, item, mover_id)
+    session_state, mover = _speaking(by, session, item, mover_id)
     require(item.state == "open", refusals.ITEM_NOT_OPEN)
     amended = None
     if kind == "amendment":
-        amended = _to_amend(hall, item, amends)
+        amended = _to_amend(session_state, item, amends)
     elif kind == "main":
         require(item.purpose == rules.FREE, refusals.NOT_THIS_KIND)
-        require(hall.main_motion(item) is None, refusals.HAS_MAIN)
+        require(session_state.main_motion(item) is None, refusals.HAS_MAIN)
     else:
         require(kind in rules.PROCEDURAL.get(item.purpose, ()), refusals.NOT_THIS_KIND)
-        require(hall.voting is None, refusals.VOTE_RUNNING)
+        require(session_state.voting is None, refusals.VOTE_RUNNING)
     sentence = (
         build_message(PROCEDURAL_TEXTS[kind])
         if kind in PROCEDURAL_TEXTS
@@ -152,7 +152,7 @@ def move_motion(
     require(text or sentence.msgid != AS_TYPED, refusals.EMPTY_TEXT)
     facts = facts_of(sentence)
     motion = new_motion(
-        session, hall, item, kind, sentence.msgid, facts, now, mover_id=mover, amends_id=amended
+        session, session_state, item, kind, sentence.msgid, facts, now, mover_id=mover, amends_id=amended
     )
     journal.write_audit_entry(
         by, "motion.move", session.ref, now, motion=motion.number, item=item.number, kind=kind, mover=mover
@@ -160,16 +160,16 @@ def move_motion(
     return motion
 
 
-def _to_amend(hall: SessionState, item: AgendaItem, number: int | None) -> int:
+def _to_amend(session_state: SessionState, item: AgendaItem, number: int | None) -> int:
     """Return the id of the motion to amend. Raises `Refused` unless it is a seconded main motion on a free topic."""
     require(item.purpose == rules.FREE, refusals.NO_AMENDMENT)
-    chosen = hall.main_motion(item)
+    target = session_state.main_motion(item)
     if number is not None:
-        chosen = next((m for m in hall.pending(item) if m.number == number), None)
-    require(chosen is None or chosen.kind != "amendment", vote_refusals.NO_SECOND_AMENDMENT)
-    chosen = require_found(chosen, refusals.NO_MAIN)
-    require(chosen.kind == "main" and chosen.state == "seconded", refusals.NO_MAIN)
-    return chosen.id
+        target = next((motion for motion in session_state.pending(item) if motion.number == number), None)
+    require(target is None or target.kind != "amendment", vote_refusals.NO_SECOND_AMENDMENT)
+    target = require_found(target, refusals.NO_MAIN)
+    require(target.kind == "main" and target.state == "seconded", refusals.NO_MAIN)
+    return target.id
 
 
 @in_session
@@ -178,14 +178,14 @@ def move_new_item(
 ) -> AgendaItem:
     """Append a member's own topic to the open session's agenda, with `text` as its main motion; return the item."""
     permit(by, "motion.move", session.place_id, session.path)
-    hall = halls.load_session_state(session)
-    mover = _word_of(by, hall, mover_id)
+    session_state = halls.load_session_state(session)
+    mover = _word_of(by, session_state, mover_id)
     require(session.state == "open", refusals.NOT_OPEN)
     require(text, refusals.EMPTY_TEXT)
     item = actions.add_free_item(session, text, now)
     motion = new_motion(
         session,
-        hall,
+        session_state,
         item,
         "main",
         AS_TYPED,
@@ -221,7 +221,7 @@ def new_motion(
     motion = Motion(
         session_id=session.id,
         item_id=item.id,
-        number=1 + max((m.number for m in hall.motions), default=0),
+        number=1 + max((other.number for other in hall.motions), default=0),
         kind=kind,
         amends_id=amends_id,
         target_id=target_id,
@@ -247,30 +247,33 @@ def _speaking(
 ) -> tuple[SessionState, int]:
     """Return the session state and the acting member's id. Raises `Refused` if that member is absent or recused."""
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.load_session_state(session)
-    person = _word_of(by, hall, on_behalf_of)
-    require(person not in hall.recused(item), refusals.RECUSED)
-    return hall, person
+    session_state = halls.load_session_state(session)
+    person = _word_of(by, session_state, on_behalf_of)
+    require(person not in session_state.recused(item), refusals.RECUSED)
+    return session_state, person
 
 
-def _word_of(by: Actor, hall: SessionState, on_behalf_of: int | None) -> int:
+def _word_of(by: Actor, session_state: SessionState, on_behalf_of: int | None) -> int:
     """Return the acting member's id: `by`, or the member for whom the chair acts.
 
     Raises `Refused` if that member is absent. The chair cannot act for a member who attends online.
     """
     person = by.id if on_behalf_of is None else on_behalf_of
-    require(person in hall.here, refusals.NOT_HERE)
+    require(person in session_state.here, refusals.NOT_HERE)
     if person != by.id:
-        require(queries.chairs(by, hall.session), refusals.WORD_ONLY_IN_ROOM)
-        require(hall.here[person].channel != "online", refusals.WORD_ONLY_IN_ROOM)
+        require(queries.chairs(by, session_state.session), refusals.WORD_ONLY_IN_ROOM)
+        require(session_state.here[person].channel != "online", refusals.WORD_ONLY_IN_ROOM)
     return person
 
 
-def _movers_word(by: Actor, hall: SessionState, motion: Motion) -> None:
+def _movers_word(by: Actor, session_state: SessionState, motion: Motion) -> None:
     """Raise `Refused` unless `by` is the mover, or the chair acting for a mover who attends in person or by phone."""
-    own = motion.moved_by == by.id
-    require(own or (queries.chairs(by, hall.session) and motion.moved_by is not None), refusals.NOT_MOVER)
-    _word_of(by, hall, motion.moved_by)
+    is_mover = motion.moved_by == by.id
+    require(
+        is_mover or (queries.chairs(by, session_state.session) and motion.moved_by is not None),
+        refusals.NOT_MOVER,
+    )
+    _word_of(by, session_state, motion.moved_by)
 
 
 @in_session
@@ -278,8 +281,8 @@ def reword(by: Actor, session: CouncilSession, motion: Motion, text: str, now: d
     """Replace the text of a member's motion that has not been seconded. Done by the mover, or the chair for them."""
     permit(by, "motion.reword", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.load_session_state(session)
-    _movers_word(by, hall, motion)
+    session_state = halls.load_session_state(session)
+    _movers_word(by, session_state, motion)
     require(motion.state == "moved" and motion.text == AS_TYPED, vote_refusals.SECONDED_MEANWHILE)
     require(text, refusals.EMPTY_TEXT)
     motion.text_facts = facts_of(build_message(AS_TYPED, text=text))
@@ -313,12 +316,24 @@ def withdraw(
     """
     permit(by, "motion.withdraw", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.load_session_state(session)
-    require(motion.moved_by == _word_of(by, hall, mover_id), refusals.NOT_MOVER)
-    watched = hall.voting is not None and hall.voting.amends_id == motion.id and hall.voting.form != "secret"
-    require(not (watched and queries.chairs(by, session)), refusals.VOTE_RUNNING)
+    session_state = halls.load_session_state(session)
+    require(motion.moved_by == _word_of(by, session_state, mover_id), refusals.NOT_MOVER)
+    open_vote_running = (
+        session_state.voting is not None
+        and session_state.voting.amends_id == motion.id
+        and session_state.voting.form != "secret"
+    )
+    require(not (open_vote_running and queries.chairs(by, session)), refusals.VOTE_RUNNING)
     journal.apply_transition(motion, rules.MOTION, "withdraw", by=by, at=now, session=session.code)
-    lapse(by, [m for m in hall.pending(hall.item_of(motion)) if m.amends_id == motion.id], now)
+    lapse(
+        by,
+        [
+            other
+            for other in session_state.pending(session_state.item_of(motion))
+            if other.amends_id == motion.id
+        ],
+        now,
+    )
 
 
 @in_session
@@ -339,21 +354,21 @@ def divide(
     """
     permit(by, "motion.divide", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.load_session_state(session)
-    _movers_word(by, hall, motion)
-    item = hall.item_of(motion)
-    typed = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
-    amended = any(m.amends_id == motion.id for m in hall.pending(item))
-    require(typed and not amended, vote_refusals.NOT_DIVISIBLE)
+    session_state = halls.load_session_state(session)
+    _movers_word(by, session_state, motion)
+    item = session_state.item_of(motion)
+    is_free_motion = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
+    amended = any(other.amends_id == motion.id for other in session_state.pending(item))
+    require(is_free_motion and not amended, vote_refusals.NOT_DIVISIBLE)
     require(vote_rules.divides(halls.typed_text(motion), parts), vote_refusals.WRONG_PARTS)
     journal.apply_transition(
         motion, rules.MOTION, "split", by=by, at=now, session=session.code, parts=len(parts)
     )
-    made = []
+    new_motions = []
     for number, part in enumerate(parts, 1):
-        one = new_motion(
+        part_motion = new_motion(
             session,
-            hall,
+            session_state,
             item,
             "main",
             AS_TYPED,
@@ -363,9 +378,9 @@ def divide(
             seconder_id=motion.seconded_by,
             part=f"{motion.part}.{number}".lstrip("."),
         )
-        journal.apply_transition(one, rules.MOTION, "put", by=by, at=now, session=session.code)
-        made.append(one)
-    return made
+        journal.apply_transition(part_motion, rules.MOTION, "put", by=by, at=now, session=session.code)
+        new_motions.append(part_motion)
+    return new_motions
 
 
 @in_session

@@ -47,7 +47,9 @@ def call_joint_vote(by: Actor, session: CouncilSession, numbers: Collection[int]
         motion = _open_main_motion(by, session, first, now)
         for item in others:
             item.taken_with = first.number
-        journal.write_audit_entry(by, "session.join_items", session.ref, now, items=[i.number for i in items])
+        journal.write_audit_entry(
+            by, "session.join_items", session.ref, now, items=[joined_item.number for joined_item in items]
+        )
         vote_actions.call_vote(by, session, motion, now, ends=False)
 
 
@@ -67,11 +69,11 @@ def request_separate_vote(by: Actor, session: CouncilSession, item: AgendaItem, 
 def declare_results(by: Actor, session: CouncilSession, motion: Motion, now: datetime) -> None:
     """Declare the result of a vote, also for the items taken with it that are still uncontested."""
     permit(by, "motion.declare", session.place_id, session.path)
-    hall = load_session_state(session)
-    joined = hall.joined_items if hall.voting is motion else []
+    session_state = load_session_state(session)
+    joined = session_state.joined_items if session_state.voting is motion else []
     if joined:
         # Even a settled majority waits for the others, because any one of them may object.
-        silent = {member.person_id for member in hall.voters(motion)} - hall.voted(motion)
+        silent = {member.person_id for member in session_state.voters(motion)} - session_state.voted(motion)
         until = motion.state_since + vote_rules.PATIENCE
         require(not silent or now >= until, vote_refusals.TOO_SOON, left=len(silent), until=until)
     with together(by, session, now):
@@ -91,17 +93,21 @@ def _apply_votes(
     choices = {vote.person_id: vote.choice for vote in load_session_state(session).votes[motion.id]}
     for item in others:
         if item in uncontested and motion_actions.papers_fresh(item, session.place_id, now):
-            own = _open_main_motion(by, session, item, now)
+            item_motion = _open_main_motion(by, session, item, now)
             item.taken_with = first.number
-            vote_actions.take_recorded_vote(by, session, own, choices, now)
+            vote_actions.take_recorded_vote(by, session, item_motion, choices, now)
 
 
 def _find_uncontested(session: CouncilSession, items: list[AgendaItem], now: datetime) -> list[AgendaItem]:
     """Return those of `items` without an objection, recusal or challenge, after looking for new conflicts."""
     recusal_actions.find_all_recusals(session, items, now)
-    hall = load_session_state(session)
-    challenged = {one.item_id for one in recusal_queries.challenges_in(session.id) if one.state == "open"}
-    return [item for item in items if hall.may_be_joined(item) and item.id not in challenged]
+    session_state = load_session_state(session)
+    challenged = {
+        challenge.item_id
+        for challenge in recusal_queries.challenges_in(session.id)
+        if challenge.state == "open"
+    }
+    return [item for item in items if session_state.may_be_joined(item) and item.id not in challenged]
 
 
 def _open_main_motion(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime) -> Motion:

@@ -232,7 +232,7 @@ add_check_trigger(
         "OR NEW.part <> OLD.part OR COALESCE(NEW.target_id, 0) <> COALESCE(OLD.target_id, 0) "
         "OR (NEW.form <> OLD.form AND OLD.state <> 'seconded') OR "
         "(OLD.state IN ('carried', 'lost', 'voided', 'granted', 'denied') AND ("
-        + " OR ".join(f"COALESCE(NEW.{c}, -1) <> COALESCE(OLD.{c}, -1)" for c in _DECLARED)
+        + " OR ".join(f"COALESCE(NEW.{column}, -1) <> COALESCE(OLD.{column}, -1)" for column in _DECLARED)
         + "))"
     ),
 )

@@ -50,26 +50,32 @@ def barred_choices(by: Actor, motion_ids: Collection[int], now: datetime) -> dic
     query = query.join(CouncilSession, CouncilSession.id == Motion.session_id)
     query = query.where(Motion.id.in_(motion_ids), Motion.state == "to_office")
     by_place: dict[int, list[Waiting]] = {}
-    for session, item, motion, whose in db.session.execute(query).all() if motion_ids else ():
-        own = whose == by.id and motion.kind != "recuse"
-        by_place.setdefault(session.place_id, []).append((session, item, motion, own))
-    return {key: choice for some in by_place.values() for key, choice in _barred(by, some, now).items()}
+    for session, item, motion, reviewed_id in db.session.execute(query).all() if motion_ids else ():
+        is_own_decision = reviewed_id == by.id and motion.kind != "recuse"
+        by_place.setdefault(session.place_id, []).append((session, item, motion, is_own_decision))
+    return {
+        key: choice for referred in by_place.values() for key, choice in _barred(by, referred, now).items()
+    }
 
 
-def _barred(by: Actor, waiting: Sequence[Waiting], now: datetime) -> dict[int, str]:
+def _barred(by: Actor, referred: Sequence[Waiting], now: datetime) -> dict[int, str]:
     """Return, by motion id, the choice that the officer `by` may not make on one community's referred motions:
     ``either`` on a conflict of interest, or the one that would confirm their own earlier decision.
     """
-    session, items = waiting[0][0], [item for _, item, _, _ in waiting]
-    officers = people.holders(session.path, now, ("officer",)) if any(own for *_, own in waiting) else ()
-    others = {one.person_id for one in officers} - {by.id}
+    session, items = referred[0][0], [item for _, item, _, _ in referred]
+    officers = (
+        people.holders(session.path, now, ("officer",))
+        if any(is_own_decision for *_, is_own_decision in referred)
+        else ()
+    )
+    others = {officer.person_id for officer in officers} - {by.id}
     interests = interests_in_each(session, items, {by.id, *others}, now.astimezone(ZONE).date())
     due = cache(lambda purpose: cycle_hooks.list_due_motions(purpose, session.place_id, now))
     barred = {}
-    for _, item, motion, own in waiting:
+    for _, item, motion, is_own_decision in referred:
         interested = interests.get(item, {}).keys()
         if by.id in interested:
             barred[motion.id] = EITHER
-        elif own and others - interested and is_among(item, due(item.purpose)):
+        elif is_own_decision and others - interested and is_among(item, due(item.purpose)):
             barred[motion.id] = REVIEWS[item.purpose][1]
     return barred

@@ -31,8 +31,8 @@ def move(code: str, number: int) -> Any:
     session, people = queries.session(code), ticked()
     item = queries.item(session.id, number)
     kind, form = chosen("kind", rules.MOTION_KINDS), Move()
-    own = not people
-    page = seat_page if own else chair_page
+    for_self = not people
+    page = seat_page if for_self else chair_page
     if kind in ("main", "amendment") and not form.validate():
         return page(code, form), 422
     mover = people[0] if people else None
@@ -43,7 +43,7 @@ def move(code: str, number: int) -> Any:
             get_actor(), session, item, kind, form.text.data or "", at, mover_id=mover, amends=amends
         ),
         lambda refused: page(code, form, format_refusal_lines(refused)),
-        lambda _: back(code, own),
+        lambda _: back(code, for_self),
     )
 
 
@@ -55,14 +55,14 @@ def move_new(code: str) -> Any:
     The mover is the current user, or the member selected in the form when the chair acts on their behalf.
     """
     session, people, form = queries.session(code), ticked(), Move()
-    own = not people
+    for_self = not people
     return handle_form(
         form,
         lambda at: motion_actions.move_new_item(
             get_actor(), session, form.text.data, at, mover_id=people[0] if people else None
         ),
-        again(code, own, form),
-        lambda _: back(code, own),
+        again(code, for_self, form),
+        lambda _: back(code, for_self),
     )
 
 
@@ -82,13 +82,13 @@ def second(code: str, number: int) -> Any:
 @allow("motion.reword")
 def reword(code: str, number: int) -> Any:
     """Correct the text of a motion that has not been seconded yet."""
-    session, form, own = queries.session(code), Move(), "own" in request.form
+    session, form, for_self = queries.session(code), Move(), "own" in request.form
     motion = queries.motion(session.id, number)
     return handle_form(
         form,
         lambda at: motion_actions.reword(get_actor(), session, motion, form.text.data, at),
-        again(code, own, form),
-        lambda _: back(code, own),
+        again(code, for_self, form),
+        lambda _: back(code, for_self),
     )
 
 
@@ -119,13 +119,17 @@ def let_fall(code: str, number: int) -> Any:
 def divide(code: str, number: int) -> Any:
     """Split a motion at the selected text positions into parts that are voted on separately."""
     session = queries.session(code)
-    motion, own = queries.motion(session.id, number), "own" in request.form
+    motion, for_self = queries.motion(session.id, number), "own" in request.form
     places = request.form.getlist("cut")[:100]
-    numbers = [int(p) for p in places if p.isascii() and p.isdigit() and len(p) < 6]
+    numbers = [
+        int(position)
+        for position in places
+        if position.isascii() and position.isdigit() and len(position) < 6
+    ]
     with begin_write() as at:
         parts = vote_rules.cut(halls.typed_text(motion), numbers)
         motion_actions.divide(get_actor(), session, motion, parts, at)
-    return back(code, own)
+    return back(code, for_self)
 
 
 @bp.post("/sessions/<code>/motions/<int:number>/ask-secret")

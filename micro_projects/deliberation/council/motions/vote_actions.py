@@ -57,24 +57,24 @@ def call_vote(
     item = db.session.get_one(AgendaItem, motion.item_id)
     require(item.state == "open", refusals.ITEM_NOT_OPEN)
     recusal_actions.find_recusals(session, item, now)
-    hall = actions.without_former_members(halls.load_session_state(session), now)
-    require(hall.voting is None, refusals.VOTE_RUNNING)
-    require(not hall.is_moot(motion), refusals.ALREADY_RECUSED)
-    require(not hall.before(motion), refusals.FIRST_OTHERS)
-    if not hall.count().met:
-        require(ends, refusals.WOULD_ADJOURN, **hall.count()._asdict())
-        actions.end_without_quorum(by, session, hall, now)
+    session_state = actions.without_former_members(halls.load_session_state(session), now)
+    require(session_state.voting is None, refusals.VOTE_RUNNING)
+    require(not session_state.is_moot(motion), refusals.ALREADY_RECUSED)
+    require(not session_state.before(motion), refusals.FIRST_OTHERS)
+    if not session_state.count().met:
+        require(ends, refusals.WOULD_ADJOURN, **session_state.count()._asdict())
+        actions.end_without_quorum(by, session, session_state, now)
         return "adjourned"
-    if vote_effects.leave_overtaken(by, hall, item, now):
+    if vote_effects.leave_overtaken(by, session_state, item, now):
         return "put_off"
-    count = hall.count(item, motion)
+    count = session_state.count(item, motion)
     if count.base < rules.SMALLEST_BASE:
-        return vote_effects.pass_on(by, hall, item, motion, now)
+        return vote_effects.pass_on(by, session_state, item, motion, now)
     require(count.met, refusals.NO_QUORUM_FOR_ITEM, **count._asdict())
     if form == "secret":
         require(vote_rules.may_be_secret(motion.kind, item.purpose), vote_refusals.NOT_SECRET)
-        few = count.present < vote_rules.SMALLEST_SECRET
-        require(not few, vote_refusals.TOO_FEW_FOR_SECRET, present=count.present)
+        too_few = count.present < vote_rules.SMALLEST_SECRET
+        require(not too_few, vote_refusals.TOO_FEW_FOR_SECRET, present=count.present)
     motion.form = form
     actions.note_count(session, "call", count, now, motion.id)
     facts = {"session": session.code, "form": form, **count._asdict()}
@@ -101,13 +101,17 @@ def record_votes(
     """
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form != "secret", vote_refusals.SECRET_IS_OWN)
-    hall = halls.load_session_state(session)
+    session_state = halls.load_session_state(session)
     for person_id in dict.fromkeys(people):
-        require(person_id in hall.here, refusals.NOT_HERE)
-        require(hall.here[person_id].channel != "online", refusals.VOTES_ONLINE)
-        own = [v for v in hall.votes[motion.id] if v.person_id == person_id == v.entered_by]
-        require(not own or motion.form == "roll_call", refusals.OWN_VOTE)
-        _cast(by, hall, motion, person_id, choice, now)
+        require(person_id in session_state.here, refusals.NOT_HERE)
+        require(session_state.here[person_id].channel != "online", refusals.VOTES_ONLINE)
+        own_votes = [
+            cast_vote
+            for cast_vote in session_state.votes[motion.id]
+            if cast_vote.person_id == person_id == cast_vote.entered_by
+        ]
+        require(not own_votes or motion.form == "roll_call", refusals.OWN_VOTE)
+        _cast(by, session_state, motion, person_id, choice, now)
 
 
 @in_session
@@ -117,11 +121,15 @@ def record_others(
     """Record a yes in an open vote for each of `people` who attends in person or by phone and has not voted yet."""
     permit(by, "motion.record_vote", session.place_id, session.path)
     require(motion.form == "open", vote_refusals.SECRET_IS_OWN)
-    hall = halls.load_session_state(session)
-    voted = hall.voted(motion)
+    session_state = halls.load_session_state(session)
+    voted = session_state.voted(motion)
     for person_id in people:
-        if person_id in hall.here and hall.here[person_id].channel != "online" and person_id not in voted:
-            _cast(by, hall, motion, person_id, "yes", now)
+        if (
+            person_id in session_state.here
+            and session_state.here[person_id].channel != "online"
+            and person_id not in voted
+        ):
+            _cast(by, session_state, motion, person_id, "yes", now)
 
 
 def take_recorded_vote(
@@ -129,44 +137,46 @@ def take_recorded_vote(
 ) -> None:
     """Call and declare a vote whose `choices`, by person id, were already given: on paper or in a joint vote."""
     if call_vote(by, session, motion, now, ends=False) == "voting":
-        hall = halls.load_session_state(session)
+        session_state = halls.load_session_state(session)
         for person_id, choice in choices.items():
-            _cast(by, hall, motion, person_id, choice, now)
+            _cast(by, session_state, motion, person_id, choice, now)
         db.session.flush()
         declare(by, session, motion, now, ends=False)
 
 
-def _cast(by: Actor, hall: SessionState, motion: Motion, person_id: int, choice: str, now: datetime) -> None:
+def _cast(
+    by: Actor, session_state: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
+) -> None:
     """Record a member's vote.
 
     Raises `Refused` if voting is not open or the member is absent, recused or out of turn in a roll call.
     """
-    session = hall.session
+    session = session_state.session
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
     require(choice in rules.VOTES, refusals.WRONG_CHOICE)
-    require(person_id in hall.here, refusals.NOT_HERE)
-    require(person_id not in hall.aside(hall.item_of(motion), motion), refusals.RECUSED)
+    require(person_id in session_state.here, refusals.NOT_HERE)
+    require(person_id not in session_state.aside(session_state.item_of(motion), motion), refusals.RECUSED)
     if motion.form == "secret":
-        secret_actions.cast(hall, motion, person_id, choice)
+        secret_actions.cast(session_state, motion, person_id, choice)
     else:
         if motion.form == "roll_call":
-            _require_turn(hall, motion, person_id)
-        _by_name(by, hall, motion, person_id, choice, now)
+            _require_turn(session_state, motion, person_id)
+        _by_name(by, session_state, motion, person_id, choice, now)
     journal.write_audit_entry(by, "motion.vote", session.ref, now, motion=motion.number, person=person_id)
 
 
-def _require_turn(hall: SessionState, motion: Motion, person_id: int) -> None:
+def _require_turn(session_state: SessionState, motion: Motion, person_id: int) -> None:
     """Raise `Refused` unless it is this member's turn in the roll call and they have not answered yet."""
-    require(person_id not in hall.voted(motion), vote_refusals.ROLL_FINAL)
-    called = require_found(hall.turn(motion), vote_refusals.ROLL_ENDED)
-    require(called.person_id == person_id, vote_refusals.NOT_YOUR_TURN, name=called.name)
+    require(person_id not in session_state.voted(motion), vote_refusals.ROLL_FINAL)
+    called_member = require_found(session_state.turn(motion), vote_refusals.ROLL_ENDED)
+    require(called_member.person_id == person_id, vote_refusals.NOT_YOUR_TURN, name=called_member.name)
 
 
 def _by_name(
-    by: Actor, hall: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
+    by: Actor, session_state: SessionState, motion: Motion, person_id: int, choice: str, now: datetime
 ) -> None:
     """Store a member's named vote, replacing their earlier vote on the motion."""
-    if any(v.person_id == person_id for v in hall.votes[motion.id]):
+    if any(cast_vote.person_id == person_id for cast_vote in session_state.votes[motion.id]):
         db.session.execute(
             update(CouncilVote)
             .where(CouncilVote.motion_id == motion.id, CouncilVote.person_id == person_id)
@@ -176,7 +186,9 @@ def _by_name(
     db.session.add(
         CouncilVote(motion_id=motion.id, person_id=person_id, choice=choice, at=now, entered_by=by.id)
     )
-    hall.votes[motion.id].append(halls.Vote(person_id, hall.names[person_id], choice, by.id))
+    session_state.votes[motion.id].append(
+        halls.Vote(person_id, session_state.names[person_id], choice, by.id)
+    )
 
 
 @in_session
@@ -184,9 +196,9 @@ def pass_over(by: Actor, session: CouncilSession, motion: Motion, person_id: int
     """Skip a member who does not answer in a roll call. They are called once more at the end."""
     permit(by, "motion.pass_over", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "roll_call", refusals.NOT_VOTING)
-    hall = halls.load_session_state(session)
-    _require_turn(hall, motion, person_id)
-    times = 1 + hall.passes.get(motion.id, {}).get(person_id, 0)
+    session_state = halls.load_session_state(session)
+    _require_turn(session_state, motion, person_id)
+    times = 1 + session_state.passes.get(motion.id, {}).get(person_id, 0)
     db.session.add(RollPass(motion_id=motion.id, person_id=person_id, round=times, at=now))
     db.session.flush()
     journal.write_audit_entry(
@@ -203,9 +215,9 @@ def call_off(by: Actor, session: CouncilSession, motion: Motion, now: datetime) 
     """
     permit(by, "motion.call_off", session.place_id, session.path)
     require(motion.state == "voting" and motion.form == "secret", refusals.NOT_VOTING)
-    hall = halls.load_session_state(session)
-    few = len(hall.voted(motion)) < vote_rules.SMALLEST_SECRET
-    require(few or not secret_actions.can_open(motion), vote_refusals.NOT_CALLED_OFF)
+    session_state = halls.load_session_state(session)
+    too_few = len(session_state.voted(motion)) < vote_rules.SMALLEST_SECRET
+    require(too_few or not secret_actions.can_open(motion), vote_refusals.NOT_CALLED_OFF)
     secret_actions.drop(motion)
     journal.apply_transition(motion, rules.MOTION, "call_off", by=by, at=now, session=session.code)
 
@@ -222,22 +234,22 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     require(motion.state == "voting" and session.state == "open", refusals.NOT_VOTING)
     item = db.session.get_one(AgendaItem, motion.item_id)
     recusal_actions.find_recusals(session, item, now)
-    hall = actions.without_former_members(halls.load_session_state(session), now)
-    if not hall.count().met:
-        require(ends, refusals.WOULD_ADJOURN, **hall.count()._asdict())
-        actions.end_without_quorum(by, session, hall, now)
+    session_state = actions.without_former_members(halls.load_session_state(session), now)
+    if not session_state.count().met:
+        require(ends, refusals.WOULD_ADJOURN, **session_state.count()._asdict())
+        actions.end_without_quorum(by, session, session_state, now)
         return "adjourned"
-    if vote_effects.leave_overtaken(by, hall, item, now):
+    if vote_effects.leave_overtaken(by, session_state, item, now):
         return "put_off"
-    count, replaced = hall.count(item, motion), committee_limits.was_replaced(session)
+    count, replaced = session_state.count(item, motion), committee_limits.was_replaced(session)
     if replaced:
         motion.reason = rules.REPLACED
     if replaced or not count.met or count.base < rules.SMALLEST_BASE:
-        actions.leave_item(by, hall, item, now)
+        actions.leave_item(by, session_state, item, now)
         return "put_off"
     majority = _majority(session, item)
-    _require_heard(hall, motion, majority, now)
-    cast = _counted(hall, motion)
+    _require_heard(session_state, motion, majority, now)
+    cast = _counted(session_state, motion)
     actions.note_count(session, "declaration", count, now, motion.id)
     motion.base, motion.quorum, motion.entitled = count.base, count.needed, count.present
     motion.needed = rules.yes_needed(count.present, majority)
@@ -247,17 +259,17 @@ def declare(by: Actor, session: CouncilSession, motion: Motion, now: datetime, *
     figures = {"yes": cast["yes"], "no": cast["no"], "abstain": cast["abstain"], "entitled": count.present}
     act = "carry" if carried else "lose"
     journal.apply_transition(motion, rules.MOTION, act, by=by, at=now, session=session.code, **figures)
-    vote_effects.take_effect(by, hall, item, motion, now)
+    vote_effects.take_effect(by, session_state, item, motion, now)
     return "carried" if carried else "lost"
 
 
 def _majority(session: CouncilSession, item: AgendaItem) -> Fraction:
     """Return the majority required by the cycle of the item's subject, or by the session if there is no such cycle."""
-    own = cycles.of_subjects([item.subject_id]).get(item.subject_id) if item.subject_id else None
-    return rules.share(own.pack.majority) if own else session.majority_share
+    cycle = cycles.of_subjects([item.subject_id]).get(item.subject_id) if item.subject_id else None
+    return rules.share(cycle.pack.majority) if cycle else session.majority_share
 
 
-def _require_heard(hall: SessionState, motion: Motion, majority: Fraction, now: datetime) -> None:
+def _require_heard(session_state: SessionState, motion: Motion, majority: Fraction, now: datetime) -> None:
     """Raise `Refused` if members have yet to vote, unless the waiting time is over or they cannot change the
     result.
 
@@ -265,11 +277,11 @@ def _require_heard(hall: SessionState, motion: Motion, majority: Fraction, now: 
     """
     if motion.form == "roll_call":
         return
-    voters = {m.person_id for m in hall.voters(motion)}
-    silent, until = voters - hall.voted(motion), motion.state_since + vote_rules.PATIENCE
+    voters = {member.person_id for member in session_state.voters(motion)}
+    silent, until = voters - session_state.voted(motion), motion.state_since + vote_rules.PATIENCE
     if not silent or now >= until:
         return
-    yes = sum(v.choice == "yes" for v in hall.votes[motion.id])
+    yes = sum(cast_vote.choice == "yes" for cast_vote in session_state.votes[motion.id])
     needed = rules.yes_needed(len(voters), majority)
     settled = motion.form != "secret" and vote_rules.is_settled(
         yes, len(voters) - len(silent), len(voters), needed
@@ -277,14 +289,18 @@ def _require_heard(hall: SessionState, motion: Motion, majority: Fraction, now: 
     require(settled, vote_refusals.TOO_SOON, left=len(silent), until=until)
 
 
-def _counted(hall: SessionState, motion: Motion) -> Counter[str]:
+def _counted(session_state: SessionState, motion: Motion) -> Counter[str]:
     """Return the number of votes per choice on a motion.
 
     For a secret vote this irreversibly opens the ballots; an unfinished roll call raises `Refused`.
     """
     if motion.form == "secret":
-        return secret_actions.open_ballots(hall, motion)
+        return secret_actions.open_ballots(session_state, motion)
     if motion.form == "roll_call":
-        called = hall.turn(motion)
-        require(called is None, vote_refusals.ROLL_NOT_ENDED, name=called.name if called else "")
-    return Counter(v.choice for v in hall.votes[motion.id])
+        called_member = session_state.turn(motion)
+        require(
+            called_member is None,
+            vote_refusals.ROLL_NOT_ENDED,
+            name=called_member.name if called_member else "",
+        )
+    return Counter(cast_vote.choice for cast_vote in session_state.votes[motion.id])

@@ -57,7 +57,9 @@ def pass_on(by: Actor, hall: SessionState, item: AgendaItem, called: Motion, now
     until = None
     if not to_residents:
         until = places.due_after(now, rules.OFFICE_WORKING_DAYS)
-    mains = [m for m in hall.mains(item) if m.state == "seconded"] if about_item else []
+    mains = (
+        [candidate for candidate in hall.mains(item) if candidate.state == "seconded"] if about_item else []
+    )
     for motion in mains or [called]:
         motion.base, motion.due_at = base, until
         journal.apply_transition(motion, rules.MOTION, act, by=by, at=now, session=session.code, base=base)
@@ -106,9 +108,9 @@ def take_effect(by: Actor, hall: SessionState, item: AgendaItem, motion: Motion,
     choice = halls.choice_of(motion)
     if choice is None or (hall.mains(item) and motion.kind == "main"):
         return  # the item continues with the underlying motion or the next part
-    parts = {halls.choice_of(m) for m in hall.motions_on(item)} - {None}
-    said = choice if len(parts) == 1 else "in_parts"
-    journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=said)
+    parts = {halls.choice_of(candidate) for candidate in hall.motions_on(item)} - {None}
+    outcome = choice if len(parts) == 1 else "in_parts"
+    journal.apply_transition(item, rules.ITEM, "decide", by=by, at=now, choice=outcome)
     lapse(by, hall.pending(item), now)
     if item.purpose != rules.FREE:
         assert item.subject_id is not None
@@ -122,26 +124,28 @@ def _settle_challenges(by: Actor, motion: Motion, carried: bool, now: datetime) 
         recusal_actions.challenge_decided(challenge, carried, by, now)
 
 
-def _amend(by: Actor, hall: SessionState, item: AgendaItem, amendment: Motion, now: datetime) -> None:
+def _amend(
+    by: Actor, session_state: SessionState, item: AgendaItem, amendment: Motion, now: datetime
+) -> None:
     """Apply a carried amendment: replace the amended motion by a new one with the amendment's text."""
-    old = next(m for m in hall.motions if m.id == amendment.amends_id)
-    journal.apply_transition(old, rules.MOTION, "amend", by=by, at=now)
-    new = new_motion(
-        hall.session,
-        hall,
+    original = next(candidate for candidate in session_state.motions if candidate.id == amendment.amends_id)
+    journal.apply_transition(original, rules.MOTION, "amend", by=by, at=now)
+    amended = new_motion(
+        session_state.session,
+        session_state,
         item,
         "main",
         amendment.text,
         amendment.text_facts,
         now,
-        mover_id=old.moved_by,
-        seconder_id=old.seconded_by,
-        part=old.part,
+        mover_id=original.moved_by,
+        seconder_id=original.seconded_by,
+        part=original.part,
     )
-    journal.apply_transition(new, rules.MOTION, "put", by=by, at=now)
-    for other in hall.pending(item):
-        if other.amends_id == old.id:
-            other.amends_id = new.id
+    journal.apply_transition(amended, rules.MOTION, "put", by=by, at=now)
+    for other in session_state.pending(item):
+        if other.amends_id == original.id:
+            other.amends_id = amended.id
 
 
 @in_session
@@ -161,8 +165,8 @@ def decide_in_office(
     decides = item.purpose != rules.FREE and motion.kind != "recuse" and motion.state == "to_office"
     overtaken = decides and not papers_fresh(item, session.place_id, now)
     require(not (overtaken and grant), vote_refusals.NOT_GRANTED_ANY_MORE)
-    own = vote_refusals.OWN_ORDER if grant else vote_refusals.OWN_DECISION
-    require(barred != ("grant" if grant else "deny"), own)
+    own_decision_refusal = vote_refusals.OWN_ORDER if grant else vote_refusals.OWN_DECISION
+    require(barred != ("grant" if grant else "deny"), own_decision_refusal)
     motion.reason = reason
     journal.apply_transition(
         motion, rules.MOTION, "grant" if grant else "deny", by=by, at=now, session=session.code
@@ -184,8 +188,12 @@ def void(by: Actor, motions: list[Motion], now: datetime) -> None:
 
 def void_session(by: Actor, session_id: int, now: datetime) -> None:
     """Void all of a session's results after an upheld objection to its procedure."""
-    hall = halls.load_session_state(db.session.get_one(CouncilSession, session_id))
-    void(by, [m for m in hall.motions if rules.MOTION.can(m.state, "void")], now)
+    session_state = halls.load_session_state(db.session.get_one(CouncilSession, session_id))
+    void(
+        by,
+        [candidate for candidate in session_state.motions if rules.MOTION.can(candidate.state, "void")],
+        now,
+    )
 
 
 def void_about_each(by: Actor, subject_ids: Sequence[int], now: datetime) -> None:

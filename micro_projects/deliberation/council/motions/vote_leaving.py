@@ -34,8 +34,8 @@ def has_voted_now(hall: SessionState, person_id: int) -> bool:
 
 def lapse(by: Actor, motions: Iterable[Motion], now: datetime) -> None:
     """Mark undecided motions as lapsed, discarding any secret ballots unopened."""
-    left = list(motions)
-    for motion in left:
+    lapsing = list(motions)
+    for motion in lapsing:
         if motion.state == "voting" and motion.form == "secret":
             secret_actions.drop(motion)
-    journal.move_each(left, rules.MOTION, "lapse", by=by, at=now)
+    journal.move_each(lapsing, rules.MOTION, "lapse", by=by, at=now)

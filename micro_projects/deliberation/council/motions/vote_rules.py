@@ -35,7 +35,7 @@ def is_settled(yes: int, cast: int, entitled: int, needed: int) -> bool:
 
 def part_key(part: str) -> tuple[int, ...]:
     """Return the sort key of a motion's part number, giving the order 1, 2, 2.1, 2.2, 3, 10."""
-    return tuple(int(n) for n in part.split(".")) if part else ()
+    return tuple(int(number) for number in part.split(".")) if part else ()
 
 
 def rank(kind: str, part: str) -> tuple[int, tuple[int, ...], int]:
@@ -52,8 +52,10 @@ def turn(order: Sequence[int], answered: Collection[int], passes: Mapping[int, i
 
     `passes` counts each member's unanswered calls; those members are called once more at the end.
     """
-    silent = [p for p in order if p not in answered and passes.get(p, 0) < CALLS]
-    return min(silent, key=lambda p: (passes.get(p, 0), order.index(p)), default=None)
+    silent = [
+        person_id for person_id in order if person_id not in answered and passes.get(person_id, 0) < CALLS
+    ]
+    return min(silent, key=lambda person_id: (passes.get(person_id, 0), order.index(person_id)), default=None)
 
 
 _BOUNDARY = re.compile(r"[。；;！!？?，,、\n]+\s*")
@@ -61,14 +63,14 @@ _BOUNDARY = re.compile(r"[。；;！!？?，,、\n]+\s*")
 
 def cuts(text: str) -> list[int]:
     """Return the offsets at which a motion's text may be divided: after each inner clause-ending punctuation mark."""
-    inner = (m.end() for m in _BOUNDARY.finditer(text))
-    return [at for at in inner if text[:at].strip() and text[at:].strip()]
+    inner = (match.end() for match in _BOUNDARY.finditer(text))
+    return [offset for offset in inner if text[:offset].strip() and text[offset:].strip()]
 
 
 def cut(text: str, places: Collection[int]) -> list[str]:
     """Split `text` at the offsets `places` and return the stripped pieces."""
     edges = [0, *sorted(set(places)), len(text)]
-    return [text[a:b].strip() for a, b in pairwise(edges)]
+    return [text[start:end].strip() for start, end in pairwise(edges)]
 
 
 def divides(text: str, parts: Sequence[str]) -> bool:

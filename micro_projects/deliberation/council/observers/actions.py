@@ -32,10 +32,10 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     require(session.observers, refusals.NO_OBSERVER_SEATS)
     person = _who(by, session, entry_code)
-    members = {m.person_id for m in member_queries.members_of(session)}
+    members = {member.person_id for member in member_queries.members_of(session)}
     require(person not in members, refusals.MEMBER_IS_NO_OBSERVER)
-    known = observer_queries.observers(session)
-    require(all(o.row.person_id != person for o in known), refusals.ALREADY_OBSERVER)
+    observers = observer_queries.observers(session)
+    require(all(observer.row.person_id != person for observer in observers), refusals.ALREADY_OBSERVER)
     row = SessionObserver(
         session_id=session.id, person_id=person, at=now, entered_by=by.id, cancelled_at=None
     )
@@ -43,7 +43,7 @@ def sign_up(by: Actor, session: CouncilSession, now: datetime, *, entry_code: st
     db.session.flush()
     behalf = person if person != by.id else None
     journal.write_audit_entry(by, "observer.sign_up", session.ref, now, on_behalf_of=behalf)
-    rank = len(known) + 1
+    rank = len(observers) + 1
     return rank if rank <= session.observers else None
 
 
@@ -55,16 +55,19 @@ def cancel(by: Actor, session: CouncilSession, now: datetime, *, entry_code: str
     permit(by, "observer.cancel", session.place_id, session.path)
     require(session.state in OPEN, refusals.OBSERVERS_CLOSED)
     person = _who(by, session, entry_code)
-    known = observer_queries.observers(session)
-    mine = require_found(next((o for o in known if o.row.person_id == person), None), refusals.NOT_OBSERVER)
-    mine.row.cancelled_at = now
+    observers = observer_queries.observers(session)
+    sign_up_entry = require_found(
+        next((observer for observer in observers if observer.row.person_id == person), None),
+        refusals.NOT_OBSERVER,
+    )
+    sign_up_entry.row.cancelled_at = now
     db.session.flush()
     behalf = person if person != by.id else None
     journal.write_audit_entry(by, "observer.cancel", session.ref, now, on_behalf_of=behalf)
-    next_one = next((o for o in known if o.seat is None), None)
-    if mine.seat is not None and next_one is not None:
-        told = build_message(notifications.OBSERVER_SEAT, session=session.code)
-        inbox.send_notification([next_one.row.person_id], told, url(session), now, at_once=True)
+    next_waiting = next((observer for observer in observers if observer.seat is None), None)
+    if sign_up_entry.seat is not None and next_waiting is not None:
+        message = build_message(notifications.OBSERVER_SEAT, session=session.code)
+        inbox.send_notification([next_waiting.row.person_id], message, url(session), now, at_once=True)
 
 
 def _who(by: Actor, session: CouncilSession, entry_code: str) -> int:

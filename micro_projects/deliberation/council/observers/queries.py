@@ -35,8 +35,8 @@ def observers(session: CouncilSession) -> list[Observer]:
     )
     rows = db.session.execute(query).all()
     return [
-        Observer(row[0], row[1], row[2], n if n <= session.observers else None)
-        for n, row in enumerate(rows, 1)
+        Observer(row[0], row[1], row[2], position if position <= session.observers else None)
+        for position, row in enumerate(rows, 1)
     ]
 
 
@@ -59,7 +59,7 @@ def places(session: CouncilSession, person_id: int | None) -> Places:
     )
     people = list(db.session.scalars(query.order_by(SessionObserver.id)))
     rank = people.index(person_id) if person_id in people else None
-    mine = "" if rank is None else "seat" if rank < session.observers else "waiting"
+    own_status = "" if rank is None else "seat" if rank < session.observers else "waiting"
     taken = min(len(people), session.observers)
     ahead = max(0, rank - session.observers) if rank is not None else 0
-    return Places(session.observers, taken, len(people) - taken, mine, ahead)
+    return Places(session.observers, taken, len(people) - taken, own_status, ahead)

@@ -89,8 +89,8 @@ def _sheet(code: str) -> Document:
     """Build the printable sign-in sheet for a session's observers."""
     session, place = queries.session_and_place(code)
     rows = [
-        [n, o.name, _("有席位") if o.seat else _("候补"), ""]
-        for n, o in enumerate(observer_queries.observers(session), 1)
+        [number, observer.name, _("有席位") if observer.seat else _("候补"), ""]
+        for number, observer in enumerate(observer_queries.observers(session), 1)
     ]
     columns = [
         (_("序号"), "text"),

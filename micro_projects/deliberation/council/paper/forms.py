@@ -83,7 +83,9 @@ class VoteForm(Form):
         prefix = f"item-{item.number}-{target.token}-" if target else f"item-{item.number}"
         super().__init__(prefix=prefix, **options)
         kinds = ("recuse",) if target else ("main", *rules.PROCEDURAL.get(item.purpose, ()))
-        self.motion.choices = [SelectChoice(k, MOTIONS[k]) for k in (*kinds, NO_VOTE) if k in MOTIONS]
+        self.motion.choices = [
+            SelectChoice(kind, MOTIONS[kind]) for kind in (*kinds, NO_VOTE) if kind in MOTIONS
+        ]
         self.motion.data = self.motion.data or (NO_VOTE if target or self.takes_text else "main")
         for name in EXCEPTIONS:
             self[name].offer(members)
@@ -134,19 +136,24 @@ class RecordForm(Form):
         self.earlier = earlier
         for field in (self.present, self.online, self.phone):
             field.offer(hall.members)
-        challenged = {(one.item_id, one.person_id) for one in challenges if one.state == "open"}
+        challenged = {
+            (challenge.item_id, challenge.person_id) for challenge in challenges if challenge.state == "open"
+        }
         self.votes = [
             VoteForm(hall.members, item, target)
             for item in hall.items
-            for target in (*(m for m in hall.members if (item.id, m.person_id) in challenged), None)
+            for target in (
+                *(member for member in hall.members if (item.id, member.person_id) in challenged),
+                None,
+            )
         ]
         if not self.is_submitted():
             self._prefill(hall)
 
-    def _prefill(self, hall: SessionState) -> None:
+    def _prefill(self, session_state: SessionState) -> None:
         """Fill in what the application already knows."""
-        self.started_at.data = hall.session.starts_at.astimezone(ZONE)
-        attendance = {person_id: row.channel for person_id, row in hall.here.items()}
+        self.started_at.data = session_state.session.starts_at.astimezone(ZONE)
+        attendance = {person_id: row.channel for person_id, row in session_state.here.items()}
         if self.earlier:
             proceedings = self.earlier.proceedings
             self.started_at.data = self.earlier.started_at.astimezone(ZONE)
@@ -156,7 +163,9 @@ class RecordForm(Form):
                 form.fill(proceedings.find_vote(form.item.number, form.target_id))
         self.present.tick(attendance)
         for channel in ("online", "phone"):
-            self[channel].tick(person_id for person_id, how in attendance.items() if how == channel)
+            self[channel].tick(
+                person_id for person_id, attended_by in attendance.items() if attended_by == channel
+            )
 
     def validate_scan(self, field: UploadField) -> None:
         """Require a scan, unless a correction reuses the earlier one."""

@@ -57,5 +57,7 @@ add_check_trigger(
     "paper_record_fixed",
     "paper_record",
     when="UPDATE",
-    sqlite_if=" OR ".join(["OLD.reviewed_by IS NOT NULL", *(f"NEW.{c} <> OLD.{c}" for c in _ENTERED)]),
+    sqlite_if=" OR ".join(
+        ["OLD.reviewed_by IS NOT NULL", *(f"NEW.{column} <> OLD.{column}" for column in _ENTERED)]
+    ),
 )

@@ -44,19 +44,19 @@ def compute_results(chair: Actor, session: CouncilSession, record: PaperRecord, 
 def replay_record(chair: Actor, session: CouncilSession, record: PaperRecord, now: datetime) -> str:
     """Hold and close the session as recorded, or adjourn it if it had no quorum; return the results as JSON."""
     with together(chair, session, now):
-        hall = _check_in(chair, session, record, now)
-        count = hall.count()
+        session_state = _check_in(chair, session, record, now)
+        count = session_state.count()
         if count.met:
-            _hold(chair, hall, record, now)
+            _hold(chair, session_state, record, now)
         else:
-            actions.end_without_quorum(chair, session, hall, now)
+            actions.end_without_quorum(chair, session, session_state, now)
         session.ended_at = record.ended_at
-    hall = load_session_state(session)
+    session_state = load_session_state(session)
     motions = [
         {name: getattr(motion, name) for name in RESULT_COLUMNS}
-        | {"recused": sorted(hall.aside(item, motion))}
-        for item in hall.items
-        for motion in hall.motions_on(item)
+        | {"recused": sorted(session_state.aside(item, motion))}
+        for item in session_state.items
+        for motion in session_state.motions_on(item)
         if motion.state != "lapsed"
     ]
     return json.dumps({"count": count._asdict(), "quorate": count.met, "motions": motions})
@@ -67,21 +67,21 @@ def _check_in(chair: Actor, session: CouncilSession, record: PaperRecord, now: d
     committee_limits.require_runs(session, queries.day_of(session))
     if session.state == "convened":
         journal.apply_transition(session, rules.SESSION, "check_in", by=chair, at=now)
-    hall, attendance = load_session_state(session), record.proceedings.attendance
-    for person_id in hall.here:
-        require(person_id in attendance, paper_rules.CHECKED_IN, name=hall.names[person_id])
+    session_state, attendance = load_session_state(session), record.proceedings.attendance
+    for person_id in session_state.here:
+        require(person_id in attendance, paper_rules.CHECKED_IN, name=session_state.names[person_id])
     for person_id, channel in attendance.items():
-        if person_id not in hall.here:
-            actions.record_presence(chair, hall, person_id, channel, now, came_at=record.started_at)
+        if person_id not in session_state.here:
+            actions.record_presence(chair, session_state, person_id, channel, now, came_at=record.started_at)
     db.session.flush()
     return load_session_state(session)
 
 
-def _hold(chair: Actor, hall: SessionState, record: PaperRecord, now: datetime) -> None:
+def _hold(chair: Actor, session_state: SessionState, record: PaperRecord, now: datetime) -> None:
     """Open the session, take the recorded votes in agenda order and close it."""
-    session, proceedings = hall.session, record.proceedings
-    actions.mark_opened(chair, hall, record.started_at, now)
-    for item in hall.items:
+    session, proceedings = session_state.session, record.proceedings
+    actions.mark_opened(chair, session_state, record.started_at, now)
+    for item in session_state.items:
         if vote := proceedings.find_vote(item.number):
             with refusals.name_item(item.number):
                 early = paper_queries.became_due_after(item.purpose, item.subject_id, record.ended_at)
@@ -99,40 +99,46 @@ def _decide_item(
     now: datetime,
 ) -> None:
     """Record an item's recusals, the votes on any challenges, and then the vote on the item itself."""
-    hall = load_session_state(session)
-    paper_rules.check_vote(vote, proceedings.attendance, hall.names)
-    for person_id in sorted(set(vote.recused) - hall.recused(item)):
+    session_state = load_session_state(session)
+    paper_rules.check_vote(vote, proceedings.attendance, session_state.names)
+    for person_id in sorted(set(vote.recused) - session_state.recused(item)):
         require(item.purpose not in rules.NO_RECUSAL, refusals.NOBODY_RECUSED)
-        recusal_actions.aside(chair, hall, item, person_id, "declared", vote.recusal_reason, now)
+        recusal_actions.aside(chair, session_state, item, person_id, "declared", vote.recusal_reason, now)
         journal.write_audit_entry(
             chair, "session.recuse", session.ref, now, item=item.number, person=person_id
         )
     motion_actions.open_item(chair, session, item, now)
-    hall = load_session_state(session)
-    for motion in hall.pending(item):
-        if motion.kind == "recuse" and item.state == "open" and not hall.is_moot(motion):
-            first = proceedings.find_vote(item.number, motion.target_id)
-            first = require_found(first, paper_rules.CHALLENGE_FIRST)
-            paper_rules.check_vote(first, proceedings.attendance, hall.names)
-            _take_vote(chair, session, motion, first, proceedings, now)
+    session_state = load_session_state(session)
+    for motion in session_state.pending(item):
+        if motion.kind == "recuse" and item.state == "open" and not session_state.is_moot(motion):
+            recusal_vote = proceedings.find_vote(item.number, motion.target_id)
+            recusal_vote = require_found(recusal_vote, paper_rules.CHALLENGE_FIRST)
+            paper_rules.check_vote(recusal_vote, proceedings.attendance, session_state.names)
+            _take_vote(chair, session, motion, recusal_vote, proceedings, now)
     if item.state == "open":
-        _take_vote(chair, session, _put_motion(chair, hall, item, vote, now), vote, proceedings, now)
+        _take_vote(chair, session, _put_motion(chair, session_state, item, vote, now), vote, proceedings, now)
     if item.state == "open":  # a procedural motion was lost
         actions.put_off(chair, session, item, now)
 
 
-def _put_motion(chair: Actor, hall: SessionState, item: AgendaItem, vote: PaperVote, now: datetime) -> Motion:
+def _put_motion(
+    chair: Actor, session_state: SessionState, item: AgendaItem, vote: PaperVote, now: datetime
+) -> Motion:
     """Return the motion that was voted on, creating it unless it is the item's prescribed one."""
     if vote.kind != "main":
         require(vote.kind in rules.PROCEDURAL.get(item.purpose, ()), refusals.NOT_THIS_KIND)
         text = build_message(motion_actions.PROCEDURAL_TEXTS[vote.kind])
-    elif prescribed := hall.main_motion(item):
+    elif prescribed := session_state.main_motion(item):
         return prescribed
     else:
         require(vote.text, refusals.EMPTY_TEXT)
         text = build_message(actions.AS_TYPED, text=vote.text)
-    motion = motion_actions.new_motion(hall.session, hall, item, vote.kind, text.msgid, facts_of(text), now)
-    journal.apply_transition(motion, rules.MOTION, "put", by=chair, at=now, session=hall.session.code)
+    motion = motion_actions.new_motion(
+        session_state.session, session_state, item, vote.kind, text.msgid, facts_of(text), now
+    )
+    journal.apply_transition(
+        motion, rules.MOTION, "put", by=chair, at=now, session=session_state.session.code
+    )
     return motion
 
 
@@ -145,14 +151,18 @@ def _take_vote(
     now: datetime,
 ) -> None:
     """Call the vote among those in the room, cast their votes and declare the result."""
-    hall = _update_presence(chair, session, vote, proceedings, now)
-    item = hall.item_of(motion)
-    recused, whole, count = hall.aside(item, motion), hall.count(), hall.count(item, motion)
+    session_state = _update_presence(chair, session, vote, proceedings, now)
+    item = session_state.item_of(motion)
+    recused, session_count, count = (
+        session_state.aside(item, motion),
+        session_state.count(),
+        session_state.count(item, motion),
+    )
     for person_id in (*vote.no, *vote.abstain):
-        require(person_id not in recused, paper_rules.MUST_BE_RECUSED, name=hall.names[person_id])
-    require(whole.met, paper_rules.NO_QUORUM_FOR_VOTE, **whole._asdict())
+        require(person_id not in recused, paper_rules.MUST_BE_RECUSED, name=session_state.names[person_id])
+    require(session_count.met, paper_rules.NO_QUORUM_FOR_VOTE, **session_count._asdict())
     require(count.met or count.base < rules.SMALLEST_BASE, paper_rules.NO_QUORUM_FOR_VOTE, **count._asdict())
-    choices = {member.person_id: vote.get_choice(member.person_id) for member in hall.voters(motion)}
+    choices = {member.person_id: vote.get_choice(member.person_id) for member in session_state.voters(motion)}
     vote_actions.take_recorded_vote(chair, session, motion, choices, now)
 
 
@@ -160,14 +170,14 @@ def _update_presence(
     chair: Actor, session: CouncilSession, vote: PaperVote, proceedings: Proceedings, now: datetime
 ) -> SessionState:
     """Check members out and back in, so that exactly those in the room for this vote are present."""
-    hall = load_session_state(session)
-    here = hall.here
-    if here.keys() == proceedings.attendance.keys() - set(vote.away):
-        return hall
+    session_state = load_session_state(session)
+    present = session_state.here
+    if present.keys() == proceedings.attendance.keys() - set(vote.away):
+        return session_state
     for person_id, channel in proceedings.attendance.items():
-        if person_id in vote.away and person_id in here:
+        if person_id in vote.away and person_id in present:
             actions.leave(chair, session, person_id, now)
-        elif person_id not in vote.away and person_id not in here:
-            actions.record_presence(chair, hall, person_id, channel, now)
+        elif person_id not in vote.away and person_id not in present:
+            actions.record_presence(chair, session_state, person_id, channel, now)
     db.session.flush()
     return load_session_state(session)

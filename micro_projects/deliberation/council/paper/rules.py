@@ -135,7 +135,7 @@ class Proceedings:
 
     def find_vote(self, item: int, target_id: int | None = None) -> PaperVote | None:
         """Return the vote on an item or, with `target_id`, on recusing that member from it."""
-        return next((v for v in self.votes if (v.item, v.target_id) == (item, target_id)), None)
+        return next((vote for vote in self.votes if (vote.item, vote.target_id) == (item, target_id)), None)
 
 
 def check_times(

@@ -40,8 +40,8 @@ def enter_record(code: str) -> Any:
     """Enter or correct a session's paper record."""
     session, place = sessions.session_and_place(code)
     permit(get_actor(), "session.enter_record", place.id, place.path)
-    hall = load_session_state(session)
-    form = RecordForm(hall, challenges_in(session.id), queries.find_record(session.id))
+    session_state = load_session_state(session)
+    form = RecordForm(session_state, challenges_in(session.id), queries.find_record(session.id))
 
     def save(now: datetime) -> None:
         """Store the scan and the record."""
@@ -60,7 +60,7 @@ def enter_record(code: str) -> Any:
             "deliberation/council/paper/enter.html",
             session=session,
             place=place,
-            hall=hall,
+            hall=session_state,
             form=form,
             extra=errors,
             recordable=session.state in rules.RECORDABLE,
@@ -77,8 +77,8 @@ def _attach_scan(form: RecordForm, session: CouncilSession, now: datetime) -> in
         return form.earlier.scan_id
     with force_chinese():
         title = _("会议%(code)s的纸面记录", code=session.code)
-    where = session.ref, session.place_id, session.path
-    return attach_file(get_actor(), form.scan.prepared, *where, title, now, public=False).id
+    owner = session.ref, session.place_id, session.path
+    return attach_file(get_actor(), form.scan.prepared, *owner, title, now, public=False).id
 
 
 @bp.get("/sessions/<code>/paper/review")

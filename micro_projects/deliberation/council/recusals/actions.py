@@ -56,15 +56,15 @@ def recuse(
         queries.chairs(by, session) or by.id == person_id,
         refusals.FOR_ANOTHER,
     )
-    hall = halls.load_session_state(session)
-    require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
-    require(person_id not in hall.recused(item), refusals.ALREADY_RECUSED)
+    session_state = halls.load_session_state(session)
+    require(person_id in session_state.names, refusals.NO_SUCH_MEMBER)
+    require(person_id not in session_state.recused(item), refusals.ALREADY_RECUSED)
     if by.id != person_id:  # the chair acts only for members the room can hear, and not after they have voted
-        here = hall.here.get(person_id)
-        require(here is not None and here.channel != "online", refusals.WORD_ONLY_IN_ROOM)
-        about = hall.voting is not None and hall.voting.item_id == item.id
-        require(not (about and has_voted_now(hall, person_id)), vote_refusals.VOTED_NOW)
-    aside(by, hall, item, person_id, "declared", reason, now)
+        attendance = session_state.here.get(person_id)
+        require(attendance is not None and attendance.channel != "online", refusals.WORD_ONLY_IN_ROOM)
+        is_being_voted = session_state.voting is not None and session_state.voting.item_id == item.id
+        require(not (is_being_voted and has_voted_now(session_state, person_id)), vote_refusals.VOTED_NOW)
+    aside(by, session_state, item, person_id, "declared", reason, now)
     journal.write_audit_entry(by, "session.recuse", session.ref, now, item=item.number, person=person_id)
 
 
@@ -78,45 +78,54 @@ def find_all_recusals(session: CouncilSession, items: Sequence[AgendaItem], now:
 
     Also recuses members whom the sub-district earlier ordered to be recused from the same subject.
     """
-    asked = _asked(session, items)
-    members = {one.person_id for one in member_queries.members_of(session)} if asked else set()
-    every = recusal_finding.grounds_of(list(asked.values()), members, queries.day_of(session))
-    ordered = recusal_queries.by_the_office([item.id for item in asked]) if asked else []
-    if not (any(every) or ordered):
+    subjects = _asked(session, items)
+    members = {member.person_id for member in member_queries.members_of(session)} if subjects else set()
+    grounds_per_item = recusal_finding.grounds_of(list(subjects.values()), members, queries.day_of(session))
+    ordered = recusal_queries.by_the_office([item.id for item in subjects]) if subjects else []
+    if not (any(grounds_per_item) or ordered):
         return
-    hall = halls.load_session_state(session)
-    for item, found in zip(asked, every, strict=True):
-        theirs = {person_id for item_id, person_id in ordered if item_id == item.id} & members
-        for person_id in sorted(theirs - found.keys() - hall.recused(item)):
-            aside(None, hall, item, person_id, "challenged", recusal_rules.GRANTED, now)
+    session_state = halls.load_session_state(session)
+    for item, grounds in zip(subjects, grounds_per_item, strict=True):
+        ordered_ids = {person_id for item_id, person_id in ordered if item_id == item.id} & members
+        for person_id in sorted(ordered_ids - grounds.keys() - session_state.recused(item)):
+            aside(None, session_state, item, person_id, "challenged", recusal_rules.GRANTED, now)
             for challenge in recusal_queries.still_open(item.id, person_id):
                 _end(challenge, "settle", None, now)
-        for person_id in sorted(found.keys() - hall.recused(item)):
-            ground = found[person_id]
-            aside(None, hall, item, person_id, "found", recusal_rules.GROUNDS[ground], now, ground=ground)
+        for person_id in sorted(grounds.keys() - session_state.recused(item)):
+            ground = grounds[person_id]
+            aside(
+                None,
+                session_state,
+                item,
+                person_id,
+                "found",
+                recusal_rules.GROUNDS[ground],
+                now,
+                ground=ground,
+            )
 
 
 def interests_in_each(
     session: CouncilSession, items: Sequence[AgendaItem], people: Collection[int], on: date
 ) -> dict[AgendaItem, dict[int, str]]:
     """Return, for each item subject to recusal, which of `people` have a conflict of interest: {person id: ground}."""
-    asked = _asked(session, items)
-    return dict(zip(asked, recusal_finding.grounds_of(list(asked.values()), people, on), strict=True))
+    subjects = _asked(session, items)
+    return dict(zip(subjects, recusal_finding.grounds_of(list(subjects.values()), people, on), strict=True))
 
 
 def _asked(session: CouncilSession, items: Sequence[AgendaItem]) -> dict[AgendaItem, recusal_finding.Asked]:
     """Return the conflict-of-interest search parameters for each of `items` that is subject to recusal."""
-    about = {
+    subject_by_item = {
         item: (item.subject_kind, item.subject_id)
         for item in items
         if item.subject_kind is not None
         and item.subject_id is not None
         and item.purpose not in rules.NO_RECUSAL
     }
-    within = distances(session, [subject_id for _, subject_id in about.values()])
+    metres = distances(session, [subject_id for _, subject_id in subject_by_item.values()])
     return {
-        item: recusal_finding.Asked(kind, subject_id, session.place_id, within[subject_id])
-        for item, (kind, subject_id) in about.items()
+        item: recusal_finding.Asked(kind, subject_id, session.place_id, metres[subject_id])
+        for item, (kind, subject_id) in subject_by_item.items()
     }
 
 
@@ -124,9 +133,11 @@ def distances(session: CouncilSession, subject_ids: Sequence[int]) -> dict[int, 
     """Return, by subject id, the distance in metres within which a member's home or property is a conflict of
     interest. It comes from the subject's cycle rules, or else the community's.
     """
-    own = {one: cycle.pack.recusal_metres for one, cycle in cycles.of_subjects(subject_ids).items()}
-    others = set(subject_ids) - own.keys()
-    return own | (dict.fromkeys(others, cycles.pack_of(session.place_id).recusal_metres) if others else {})
+    metres = {
+        subject_id: cycle.pack.recusal_metres for subject_id, cycle in cycles.of_subjects(subject_ids).items()
+    }
+    others = set(subject_ids) - metres.keys()
+    return metres | (dict.fromkeys(others, cycles.pack_of(session.place_id).recusal_metres) if others else {})
 
 
 def aside(
@@ -171,9 +182,9 @@ def challenge(
     require(item.state == "waiting", recusal_rules.ITEM_BEGUN)
     require(reason, recusal_rules.NO_REASON)
     require(person_id != by.id, recusal_rules.NOT_YOURSELF)
-    hall = halls.load_session_state(session)
-    require(person_id in hall.names, refusals.NO_SUCH_MEMBER)
-    require(person_id not in hall.recused(item), refusals.ALREADY_RECUSED)
+    session_state = halls.load_session_state(session)
+    require(person_id in session_state.names, refusals.NO_SUCH_MEMBER)
+    require(person_id not in session_state.recused(item), refusals.ALREADY_RECUSED)
     require(not recusal_queries.has_challenged(item.id, person_id, by.id), recusal_rules.CHALLENGED_ALREADY)
     row = Challenge(
         item_id=item.id,
@@ -189,8 +200,8 @@ def challenge(
     journal.write_audit_entry(
         by, "session.challenge", session.ref, now, item=item.number, person=person_id, challenge=row.id
     )
-    told = build_message(CHALLENGED, session=session.code, item=item.number)
-    inbox.press([person_id], told, f"/sessions/{session.code}/recusals", now)
+    message = build_message(CHALLENGED, session=session.code, item=item.number)
+    inbox.press([person_id], message, f"/sessions/{session.code}/recusals", now)
     return row
 
 
@@ -201,12 +212,12 @@ def challenge_decided(challenge: Challenge, carried: bool, by: Actor, now: datet
     The caller checks the permission and updates the live state.
     """
     item = db.session.get_one(AgendaItem, challenge.item_id)
-    others = recusal_queries.still_open(challenge.item_id, challenge.person_id)
+    open_challenges = recusal_queries.still_open(challenge.item_id, challenge.person_id)
     if carried and not recusal_queries.stands_aside(item.id, challenge.person_id):
-        hall = halls.load_session_state(db.session.get_one(CouncilSession, item.session_id))
-        aside(by, hall, item, challenge.person_id, "challenged", recusal_rules.CARRIED, now)
-    for one in others:
-        _end(one, "carry" if carried else "lose", by, now)
+        session_state = halls.load_session_state(db.session.get_one(CouncilSession, item.session_id))
+        aside(by, session_state, item, challenge.person_id, "challenged", recusal_rules.CARRIED, now)
+    for open_challenge in open_challenges:
+        _end(open_challenge, "carry" if carried else "lose", by, now)
 
 
 def settle(by: Actor, challenge: Challenge, now: datetime) -> None:
@@ -233,5 +244,5 @@ def _end(challenge: Challenge, act: str, by: Actor | None, now: datetime) -> Non
         session=session.code,
         item=item.number,
     )
-    told = build_message(SETTLED[challenge.state], session=session.code, item=item.number, private=True)
-    inbox.send_notification([challenge.by_id], told, f"/sessions/{session.code}/recusals", now)
+    message = build_message(SETTLED[challenge.state], session=session.code, item=item.number, private=True)
+    inbox.send_notification([challenge.by_id], message, f"/sessions/{session.code}/recusals", now)

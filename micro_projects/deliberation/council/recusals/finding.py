@@ -46,26 +46,26 @@ def grounds_of(every: Sequence[Asked], members: Collection[int], on: date) -> li
     if not every:
         return []
     place_id = every[0].place_id
-    parties_of = interested.of(Subject(asked.kind, asked.id) for asked in every)
-    anybody = set().union(*parties_of.values())
-    housemates, kin = _housemates(place_id, anybody), _kin(place_id, anybody, on)
+    parties_of = interested.of(Subject(subject.kind, subject.id) for subject in every)
+    all_parties = set().union(*parties_of.values())
+    housemates, kin = _housemates(place_id, all_parties), _kin(place_id, all_parties, on)
     homes = _homes(place_id, on)
-    found = []
-    for asked in every:
-        parties = parties_of.get(asked.id, set())
+    results = []
+    for subject in every:
+        parties = parties_of.get(subject.id, set())
         by_ground = {
             "author": parties,
             "household": _beside(parties, housemates),
             "kin": _beside(parties, kin),
-            "firm": _working_for(place_id, _list_firms(asked), on),
-            "property": _living_near(asked, homes),
+            "firm": _working_for(place_id, _list_firms(subject), on),
+            "property": _living_near(subject, homes),
         }
-        first: dict[int, str] = {}
-        for ground, who in by_ground.items():
-            for person_id in sorted(who.intersection(members)):
-                first.setdefault(person_id, ground_of(asked.kind, ground))
-        found.append(first)
-    return found
+        first_grounds: dict[int, str] = {}
+        for ground, person_ids in by_ground.items():
+            for person_id in sorted(person_ids.intersection(members)):
+                first_grounds.setdefault(person_id, ground_of(subject.kind, ground))
+        results.append(first_grounds)
+    return results
 
 
 def close_to(place_id: int, people_: Collection[int], on: date) -> set[int]:
@@ -77,28 +77,28 @@ def _beside(parties: Collection[int], pairs: Iterable[Pair]) -> set[int]:
     """Return the ids of people tied to one of `parties` by one of the (person, relative or housemate) `pairs`,
     excluding the parties themselves.
     """
-    return {other for one, other in pairs if one in parties and other not in parties}
+    return {other for person_id, other in pairs if person_id in parties and other not in parties}
 
 
-def _list_firms(asked: Asked) -> set[str]:
+def _list_firms(subject: Asked) -> set[str]:
     """Return the credit codes of the companies involved in an agenda item's subject; empty if its kind involves
     none.
     """
     return (
-        set(council_hooks.list_involved_firms(asked.kind, asked.id))
-        if council_hooks.list_involved_firms.is_implemented(asked.kind)
+        set(council_hooks.list_involved_firms(subject.kind, subject.id))
+        if council_hooks.list_involved_firms.is_implemented(subject.kind)
         else set()
     )
 
 
 def site(kind: str, subject_id: int) -> At | None:
     """Return a subject's map location, or None if it has none."""
-    told = (
+    location = (
         proposal_hooks.get_location(kind, subject_id)
         if proposal_hooks.get_location.is_implemented(kind)
         else None
     )
-    return At(*told) if told else None
+    return At(*location) if location else None
 
 
 def _housemates(place_id: int, parties: Collection[int]) -> list[Pair]:
@@ -139,7 +139,7 @@ def _in_force(place_id: int, on: date) -> tuple[ColumnElement[bool], ...]:
 def _kin(place_id: int, parties: Collection[int], on: date) -> list[Pair]:
     """Return the declared kinships that involve one of `parties`, as person id pairs in both directions."""
     declared = db.session.execute(*_declared_kin(place_id, [*parties], on)).all() if parties else []
-    return [pair for one, other in declared for pair in ((one, other), (other, one))]
+    return [pair for person_id, other in declared for pair in ((person_id, other), (other, person_id))]
 
 
 @built_once
@@ -165,7 +165,10 @@ def _homes(place_id: int, on: date) -> list[tuple[int, At]]:
 
     The decrypted points are never shown.
     """
-    return [(who, opened(wrapped, kept)) for who, kept, wrapped in db.session.execute(*_points(place_id, on))]
+    return [
+        (owner_id, opened(wrapped, ciphertext))
+        for owner_id, ciphertext, wrapped in db.session.execute(*_points(place_id, on))
+    ]
 
 
 @built_once
@@ -178,12 +181,16 @@ def _points(place_id: int, on: date) -> Executable:
     )
 
 
-def _living_near(asked: Asked, homes: Sequence[tuple[int, At]]) -> set[int]:
+def _living_near(subject: Asked, homes: Sequence[tuple[int, At]]) -> set[int]:
     """Return the ids of council members whose home or property is close enough to an agenda item's site to require
     recusal.
     """
-    there = site(asked.kind, asked.id) if homes else None
-    return {who for who, home in homes if there is not None and is_near(home, there, asked.within)}
+    location = site(subject.kind, subject.id) if homes else None
+    return {
+        owner_id
+        for owner_id, home in homes
+        if location is not None and is_near(home, location, subject.within)
+    }
 
 
 POINT = "interest_point"

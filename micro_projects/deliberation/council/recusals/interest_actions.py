@@ -48,8 +48,8 @@ def declare(
     permit(by, "council.declare_interests", place.id, place.path)
     today = now.astimezone(ZONE).date()
     require_found(queries.holding(place.id, by.id, today), refusals.NO_SUCH_MEMBER)
-    words = text or {"none": KINDS["none"], "property": interest_rules.PROPERTY_TEXT}.get(kind, "")
-    require(kind in KINDS and words, interest_rules.NOTHING_SAID)
+    description = text or {"none": KINDS["none"], "property": interest_rules.PROPERTY_TEXT}.get(kind, "")
+    require(kind in KINDS and description, interest_rules.NOTHING_SAID)
     code = credit_code.strip().upper()
     require(not code or interest_rules.is_credit_code(code), interest_rules.WRONG_CREDIT_CODE)
     kin_id = None
@@ -59,14 +59,14 @@ def declare(
     for row in interest_queries.running(place.id, by.id):
         if kind == "none" or row.kind == "none":
             row.until_on = max(today, row.since_on)
-    firm = kind in interest_rules.OF_FIRMS
+    has_organisation = kind in interest_rules.OF_FIRMS
     row = Interest(
         place_id=place.id,
         person_id=by.id,
         kind=kind,
-        text=words,
-        organisation=organisation if firm else "",
-        credit_code=code if firm else "",
+        text=description,
+        organisation=organisation if has_organisation else "",
+        credit_code=code if has_organisation else "",
         relation=relation if kind == "kin" else "",
         kin_id=kin_id,
         since_on=min(since_on or today, today),
@@ -113,20 +113,22 @@ def _disclose(by: Actor, place: Place, now: datetime) -> None:
     lines = interest_queries.register(place.id, today).get(by.id, [])
     disclose(
         "member.interests",
-        build_message(CHANGED, name=by.name, n=len([one for one in lines if one.kind != "none"])),
+        build_message(
+            CHANGED, name=by.name, n=len([interest for interest in lines if interest.kind != "none"])
+        ),
         place_id=place.id,
         path=place.path,
         at=now,
         facts={
             "interests": [
                 {
-                    "credit_code": one.credit_code,
-                    "interest_kind": one.kind,
-                    "organisation": one.organisation,
-                    "since_on": one.since_on.isoformat(),
-                    "text": mark_user_text(one.text),
+                    "credit_code": interest.credit_code,
+                    "interest_kind": interest.kind,
+                    "organisation": interest.organisation,
+                    "since_on": interest.since_on.isoformat(),
+                    "text": mark_user_text(interest.text),
                 }
-                for one in lines
+                for interest in lines
             ],
             "person": mark_person_name(by.name),
         },

@@ -65,8 +65,10 @@ def register(place_id: int, on: date, *, ended: bool = False) -> dict[int, list[
 def own(place_id: int, person_id: int, interest_id: int) -> Interest:
     """Return a member's own declaration that has not been ended. Raises `Refused` (404) if there is none."""
     row = db.session.get(Interest, interest_id)
-    mine = row if row and (row.place_id, row.person_id, row.until_on) == (place_id, person_id, None) else None
-    return require_found(mine, NO_INTEREST)
+    own_row = (
+        row if row and (row.place_id, row.person_id, row.until_on) == (place_id, person_id, None) else None
+    )
+    return require_found(own_row, NO_INTEREST)
 
 
 def running(place_id: int, person_id: int) -> Sequence[Interest]:
@@ -85,10 +87,10 @@ def undeclared(person_id: int, place_ids: Sequence[int]) -> list[str]:
 @built_once
 def _undeclared(person_id: int, place_ids: Sequence[int]) -> Executable:
     """Build the query for the codes of the given communities in which the person has no current declaration."""
-    said = select(Interest.id).where(
+    declarations = select(Interest.id).where(
         Interest.place_id == Place.id, Interest.person_id == person_id, Interest.until_on.is_(None)
     )
-    query = select(Place.code).where(Place.id.in_(place_ids), ~said.exists()).order_by(Place.code)
+    query = select(Place.code).where(Place.id.in_(place_ids), ~declarations.exists()).order_by(Place.code)
     return query
 
 

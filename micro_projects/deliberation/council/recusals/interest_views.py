@@ -51,7 +51,7 @@ def interests(place: str) -> Any:
     community, form = places.community(place), DeclareInterest()
     require(may(get_actor(), "council.declare_interests", community.id, community.path), NOT_ALLOWED)
 
-    def then(row: Interest) -> str:
+    def build_next_url(row: Interest) -> str:
         """Return the next URL: the map page for a property if the community has a map, otherwise the interests
         page.
         """
@@ -74,7 +74,7 @@ def interests(place: str) -> Any:
             kin=(form.kin_code.data or "", form.kin_name.data or ""),
         ),
         lambda refused: _own_page(community, form, format_refusal_lines(refused)),
-        then,
+        build_next_url,
         within=publish,
     )
 
@@ -111,20 +111,20 @@ def interest_point(place: str, interest: int) -> Any:
     map_ = require_found(map_queries.in_force(community.id), interest_rules.NO_MAP)
     x, y = (within_reach(request.form.get(name, type=int)) for name in "xy")
     if x is not None and y is not None:
-        to = map_.drawing.to
+        projection = map_.drawing.to
         width = request.form.get("width", type=int)
-        per_pixel = to.width / (width if width in SIZES else SIZES[0])
-        where = At(*to.position((x + 0.5) * per_pixel, (y + 0.5) * per_pixel))
+        per_pixel = projection.width / (width if width in SIZES else SIZES[0])
+        location = At(*projection.position((x + 0.5) * per_pixel, (y + 0.5) * per_pixel))
         with begin_write() as at:
-            interest_actions.put_on_map(get_actor(), community, row.id, where, at)
+            interest_actions.put_on_map(get_actor(), community, row.id, location, at)
         return redirect(url_for("council.interests", place=place), 303)
-    asked = request.args.get("width", type=int)
+    requested_width = request.args.get("width", type=int)
     return render_template(
         "deliberation/council/recusals/interest_point.html",
         place=community,
         interest=row,
         map=map_,
         sizes=SIZES,
-        size=asked if asked in SIZES else SIZES[0],
+        size=requested_width if requested_width in SIZES else SIZES[0],
         here=url_for("council.interest_point", place=place, interest=interest),
     )

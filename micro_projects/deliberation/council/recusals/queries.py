@@ -40,7 +40,7 @@ class OpenChallenge(NamedTuple):
 @cache
 def _challenges() -> Select[*tuple[Any, ...]]:
     """Build the base query for recusal challenges, with the item number and both people's names."""
-    target, by = aliased(Person), aliased(Person)
+    target, challenger = aliased(Person), aliased(Person)
     return (
         select(
             Challenge.id,
@@ -49,14 +49,14 @@ def _challenges() -> Select[*tuple[Any, ...]]:
             Challenge.person_id,
             target.public_name,
             Challenge.by_id,
-            by.public_name,
+            challenger.public_name,
             Challenge.reason,
             Challenge.state,
             Challenge.at,
         )
         .join(AgendaItem, AgendaItem.id == Challenge.item_id)
         .join(target, target.id == Challenge.person_id)
-        .join(by, by.id == Challenge.by_id)
+        .join(challenger, challenger.id == Challenge.by_id)
         .order_by(AgendaItem.number, Challenge.id)
     )
 
@@ -66,10 +66,10 @@ def open_challenges(item_id: int) -> list[OpenChallenge]:
 
     These are voted on when the item opens.
     """
-    once: dict[int, OpenChallenge] = {}
+    first_by_member: dict[int, OpenChallenge] = {}
     for row in db.session.execute(*_open_challenges(item_id)):
-        once.setdefault(row[3], OpenChallenge(*row))
-    return list(once.values())
+        first_by_member.setdefault(row[3], OpenChallenge(*row))
+    return list(first_by_member.values())
 
 
 @built_once
@@ -174,10 +174,13 @@ def _by_the_office(item_ids: Sequence[int]) -> Select[int, int]:
     """Build the query for (agenda item id, person id) of members whom the sub-district ordered to be recused when
     the same matter was on an earlier agenda.
     """
-    before = aliased(AgendaItem)
+    earlier_item = aliased(AgendaItem)
     return (
         select(AgendaItem.id, NotNullable(Motion.target_id))
-        .join(before, (before.subject_id == AgendaItem.subject_id) & (before.purpose == AgendaItem.purpose))
-        .join(Motion, Motion.item_id == before.id)
+        .join(
+            earlier_item,
+            (earlier_item.subject_id == AgendaItem.subject_id) & (earlier_item.purpose == AgendaItem.purpose),
+        )
+        .join(Motion, Motion.item_id == earlier_item.id)
         .where(AgendaItem.id.in_(item_ids), Motion.kind == "recuse", Motion.state == "granted")
     )

@@ -36,27 +36,39 @@ def recusals(code: str) -> Any:
 
 def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any = None) -> str:
     """Render a session's recusals and challenges, with the form for challenging a member."""
-    who, items = get_actor_or_none(), recusal_queries.items(session.id)
+    actor, items = get_actor_or_none(), recusal_queries.items(session.id)
     members = member_queries.members_of(session)
-    open_items = [i for i in items if i.state == "waiting" and i.purpose not in rules.NO_RECUSAL]
+    open_items = [
+        agenda_item
+        for agenda_item in items
+        if agenda_item.state == "waiting" and agenda_item.purpose not in rules.NO_RECUSAL
+    ]
     # Preselect nothing, so that a careless click cannot challenge a member.
     form.item.choices = [
         SelectChoice("", _("请选择")),
         *(
             SelectChoice(
-                str(i.number), f"{i.number}. {wording.format_stored_message(i.title, i.title_facts)}"
+                str(agenda_item.number),
+                f"{agenda_item.number}. {wording.format_stored_message(agenda_item.title, agenda_item.title_facts)}",
             )
-            for i in open_items
+            for agenda_item in open_items
         ),
     ]
-    form.member.choices = [SelectChoice("", _("请选择")), *(SelectChoice(m.token, m.name) for m in members)]
-    about = [i.subject_id for i in items if i.subject_id and i.purpose not in rules.NO_RECUSAL]
-    within = set(recusal_actions.distances(session, about).values())
-    inside = bool(
-        who
+    form.member.choices = [
+        SelectChoice("", _("请选择")),
+        *(SelectChoice(council_member.token, council_member.name) for council_member in members),
+    ]
+    subject_ids = [
+        agenda_item.subject_id
+        for agenda_item in items
+        if agenda_item.subject_id and agenda_item.purpose not in rules.NO_RECUSAL
+    ]
+    distances = set(recusal_actions.distances(session, subject_ids).values())
+    is_participant = bool(
+        actor
         and (
-            any(m.person_id == who.person_id for m in members)
-            or may(who, "session.chair", session.place_id, session.path)
+            any(council_member.person_id == actor.person_id for council_member in members)
+            or may(actor, "session.chair", session.place_id, session.path)
         )
     )
     return render_template(
@@ -64,7 +76,7 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         session=session,
         place=place,
         items=items,
-        names={m.person_id: m.name for m in members},
+        names={council_member.person_id: council_member.name for council_member in members},
         stood=recusal_queries.aside_in(session.id),
         form=form,
         extra=extra,
@@ -73,12 +85,12 @@ def _page(session: CouncilSession, place: Place, form: ChallengeForm, extra: Any
         sources=recusal_rules.SOURCES,
         no_recusal=rules.NO_RECUSAL,
         shown=wording.format_stored_message,
-        inside=inside,
-        own=who.person_id if who else None,
-        metres=sorted(within) or [cycles.pack_of(session.place_id).recusal_metres],
+        inside=is_participant,
+        own=actor.person_id if actor else None,
+        metres=sorted(distances) or [cycles.pack_of(session.place_id).recusal_metres],
         may_challenge=session.state in queries.LIVE
         and bool(open_items)
-        and may(who, "session.challenge", session.place_id, session.path),
+        and may(actor, "session.challenge", session.place_id, session.path),
     )
 
 
@@ -88,11 +100,20 @@ def challenge(code: str) -> Any:
     """Submit a written challenge that a member has a conflict of interest in an item."""
     session, place = queries.session_and_place(code)
     form = ChallengeForm()
-    none = SelectChoice("", "")
-    form.item.choices = [none, *(SelectChoice(str(i.number), "") for i in recusal_queries.items(session.id))]
-    form.member.choices = [none, *(SelectChoice(m.token, m.name) for m in member_queries.members_of(session))]
+    blank = SelectChoice("", "")
+    form.item.choices = [
+        blank,
+        *(SelectChoice(str(agenda_item.number), "") for agenda_item in recusal_queries.items(session.id)),
+    ]
+    form.member.choices = [
+        blank,
+        *(
+            SelectChoice(council_member.token, council_member.name)
+            for council_member in member_queries.members_of(session)
+        ),
+    ]
 
-    def do(at: datetime) -> Any:
+    def submit_challenge(at: datetime) -> Any:
         """Submit the recusal challenge against the selected member."""
         member = require_found(queries.person_id(form.member.data), recusal_rules.NO_CHALLENGE)
         item = queries.item(session.id, int(form.item.data))
@@ -100,7 +121,7 @@ def challenge(code: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        submit_challenge,
         lambda refused: _page(session, place, form, format_refusal_lines(refused)),
         url_for("council.recusals", code=code),
     )

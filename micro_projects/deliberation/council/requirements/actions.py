@@ -46,28 +46,28 @@ def start(
     permit(by, "requirement.start", place.id, place.path)
     require(who in requirement_rules.BY, refusals.WRONG_CHOICE)
     require(topic, refusals.EMPTY_TEXT)
-    there = requirement_queries.requirement(place.id, who)
-    require(there is None or there[0].state != "open", refusals.ONE_AT_A_TIME)
-    pack = cycles.pack_of(place.id)
+    existing = requirement_queries.requirement(place.id, who)
+    require(existing is None or existing[0].state != "open", refusals.ONE_AT_A_TIME)
+    ruleset = cycles.pack_of(place.id)
     members = len(queries.members(place.id, now.astimezone(ZONE).date()))
-    requirement = Requirement(
+    petition = Requirement(
         place_id=place.id,
         path=place.path,
         by=who,
-        needed=requirement_rules.needed(who, members, pack.residents_require),
-        days=pack.require_days,
+        needed=requirement_rules.needed(who, members, ruleset.residents_require),
+        days=ruleset.require_days,
         topic=topic,
         started_at=now,
         state=rules.REQUIREMENT.start,
         state_since=now,
     )
-    db.session.add(requirement)
+    db.session.add(petition)
     db.session.flush()
     journal.write_audit_entry(
-        by, "requirement.start", None, now, requirement=requirement.id, place=place.id, required_by=who
+        by, "requirement.start", None, now, requirement=petition.id, place=place.id, required_by=who
     )
-    sign(by, requirement, now, entry_code=entry_code)
-    return requirement
+    sign(by, petition, now, entry_code=entry_code)
+    return petition
 
 
 def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str = "") -> None:
@@ -84,50 +84,50 @@ def sign(by: Actor, requirement: Requirement, now: datetime, *, entry_code: str 
     )
     db.session.flush()
     behalf = person if person != by.id else None
-    where = requirement.place_id
+    place_id = requirement.place_id
     journal.write_audit_entry(
-        by, "requirement.sign", None, now, on_behalf_of=behalf, place=where, requirement=requirement.id
+        by, "requirement.sign", None, now, on_behalf_of=behalf, place=place_id, requirement=requirement.id
     )
     signed = requirement_queries.signatures(requirement.id)
     if signed >= requirement.needed:
         _reach(by, requirement, signed, now)
 
 
-def _signer(by: Actor, requirement: Requirement, entry_code: str) -> int:
+def _signer(by: Actor, petition: Requirement, entry_code: str) -> int:
     """Return the signer's person id: `by`, or the resident whom a community worker names by roll code.
 
     Raises `Refused` if that person is not entitled to sign this kind of petition.
     """
-    if requirement.by == MEMBERS:
-        require(by.holds(frozenset({"council_member"}), requirement.path), refusals.MEMBERS_SIGN)
+    if petition.by == MEMBERS:
+        require(by.holds(frozenset({"council_member"}), petition.path), refusals.MEMBERS_SIGN)
         return by.id
     if entry_code:
-        require(by.holds(frozenset({"worker"}), requirement.path), refusals.COUNTER_ONLY)
-        entry = people.listed(entry_code.strip(), requirement.place_id).entry
+        require(by.holds(frozenset({"worker"}), petition.path), refusals.COUNTER_ONLY)
+        entry = people.listed(entry_code.strip(), petition.place_id).entry
         require(entry.removed_at is None, NOT_ON_ROLL)
         return entry.person_id
-    require(by.roll_entry(requirement.place_id) is not None, NOT_ON_ROLL)
+    require(by.roll_entry(petition.place_id) is not None, NOT_ON_ROLL)
     return by.id
 
 
-def _reach(by: Actor, requirement: Requirement, signed: int, now: datetime) -> None:
+def _reach(by: Actor, petition: Requirement, signed: int, now: datetime) -> None:
     """Mark a petition as having enough signatures, set the deadline to convene, notify moderators and publish it."""
-    until = places.due_after(now, requirement.days)
-    requirement.due_at = until
-    journal.apply_transition(requirement, rules.REQUIREMENT, "reach", by=by, at=now, signed=signed)
-    moderators = people.holders(requirement.path, now, ["moderator"])
-    place = db.session.get_one(Place, requirement.place_id)
-    letter = notifications.REQUIRED if requirement.by == MEMBERS else notifications.REQUIRED_BY_RESIDENTS
+    until = places.due_after(now, petition.days)
+    petition.due_at = until
+    journal.apply_transition(petition, rules.REQUIREMENT, "reach", by=by, at=now, signed=signed)
+    moderators = people.holders(petition.path, now, ["moderator"])
+    place = db.session.get_one(Place, petition.place_id)
+    msgid = notifications.REQUIRED if petition.by == MEMBERS else notifications.REQUIRED_BY_RESIDENTS
     inbox.send_notification(
-        (m.person_id for m in moderators),
-        build_message(letter, until=until),
+        (moderator.person_id for moderator in moderators),
+        build_message(msgid, until=until),
         f"/c/{place.code}/sessions/new",
         now,
     )
     _disclose(
-        requirement,
+        petition,
         "session.required",
-        build_message(REACHED[requirement.by], signed=signed, topic=requirement.topic, until=until),
+        build_message(REACHED[petition.by], signed=signed, topic=petition.topic, until=until),
         now,
         signed,
     )
@@ -143,9 +143,13 @@ def overdue(by: Actor, requirement: Requirement, now: datetime) -> None:
     journal.write_audit_entry(
         by, "requirement.overdue", None, now, place=requirement.place_id, requirement=requirement.id
     )
-    told = build_message(OVERDUE[requirement.by], topic=requirement.topic_told, until=requirement.due_at)
+    message = build_message(OVERDUE[requirement.by], topic=requirement.topic_told, until=requirement.due_at)
     _disclose(
-        requirement, "session.requirement_overdue", told, now, requirement_queries.signatures(requirement.id)
+        requirement,
+        "session.requirement_overdue",
+        message,
+        now,
+        requirement_queries.signatures(requirement.id),
     )
 
 
@@ -155,21 +159,19 @@ def lapse(by: Actor, requirement: Requirement, now: datetime) -> None:
     journal.apply_transition(requirement, rules.REQUIREMENT, "lapse", by=by, at=now)
 
 
-def _disclose(requirement: Requirement, kind: str, sentence: Sentence, now: datetime, signed: int) -> None:
+def _disclose(petition: Requirement, kind: str, sentence: Sentence, now: datetime, signed: int) -> None:
     """Append an entry about a session petition to the public log."""
     disclose(
         kind,
         sentence,
-        place_id=requirement.place_id,
-        path=requirement.path,
+        place_id=petition.place_id,
+        path=petition.path,
         at=now,
         facts={
-            "due_at": requirement.due_at.isoformat() if requirement.due_at else None,
-            "needed": requirement.needed,
-            "required_by": requirement.by,
+            "due_at": petition.due_at.isoformat() if petition.due_at else None,
+            "needed": petition.needed,
+            "required_by": petition.by,
             "signed": signed,
-            "topic": mark_user_text(
-                requirement.topic if kind == "session.required" else requirement.topic_told
-            ),
+            "topic": mark_user_text(petition.topic if kind == "session.required" else petition.topic_told),
         },
     )

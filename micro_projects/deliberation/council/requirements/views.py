@@ -29,11 +29,11 @@ from micro_projects.web.preview import publish
 def start_requirement(place: str) -> Any:
     """Start a petition to convene a session, adding the first signature."""
     community, form = places.community(place), Topic()
-    who, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
+    petitioners, entry = form.by.data or requirement_rules.MEMBERS, form.entry.data or ""
     return handle_form(
         form,
         lambda at: requirement_actions.start(
-            get_actor(), community, form.topic.data, at, who=who, entry_code=entry
+            get_actor(), community, form.topic.data, at, who=petitioners, entry_code=entry
         ),
         lambda refused: sessions_page(community, form, format_refusal_lines(refused)),
         url_for("council.sessions", place=place),
@@ -48,15 +48,17 @@ def sign_requirement(place: str) -> Any:
     community, form = places.community(place), Counter()
     by = form.by.data or requirement_rules.MEMBERS
 
-    def sign(at: datetime) -> None:
+    def sign_petition(at: datetime) -> None:
         """Sign the open petition for a council session, unless it was replaced after the page was loaded."""
-        waiting = require_found(requirement_queries.requirement(community.id, by), refusals.NO_REQUIREMENT)
-        require_unchanged(waiting[0].id)
-        requirement_actions.sign(get_actor(), waiting[0], at, entry_code=form.whom())
+        open_petition = require_found(
+            requirement_queries.requirement(community.id, by), refusals.NO_REQUIREMENT
+        )
+        require_unchanged(open_petition[0].id)
+        requirement_actions.sign(get_actor(), open_petition[0], at, entry_code=form.whom())
 
     return handle_form(
         None,
-        sign,
+        sign_petition,
         lambda _refused: sessions_page(community),
         url_for("council.sessions", place=place),
         within=publish,

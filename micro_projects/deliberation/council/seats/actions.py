@@ -106,23 +106,26 @@ def overdue(by: Actor, vacancy: Vacancy, now: datetime) -> None:
     vacancy.overdue_at = now
     db.session.flush()
     journal.write_audit_entry(by, "seat.overdue", None, now, seat=seat.number, place=place.id)
-    running = seat_queries.running(vacancy.id)
-    counted = running is not None and running.state == "counted"
+    election = seat_queries.running(vacancy.id)
+    counted = election is not None and election.state == "counted"
     holders = people.holders(place.path, now, ("affairs",) if counted else HOLDS)
     days = {"since": {"day": vacancy.since_on.isoformat()}, "due": {"day": vacancy.due_on.isoformat()}}
-    said = build_message(UNCERTIFIED if counted else OVERDUE, number=seat.number, seat=seat.name, **days)
+    message = build_message(UNCERTIFIED if counted else OVERDUE, number=seat.number, seat=seat.name, **days)
     of_seat(
         "seat.vacant_overdue",
-        said,
+        message,
         place,
         seat,
         now,
         due_on=vacancy.due_on.isoformat(),
-        held_by=[mark_person_name(name) for name in sorted({h.person_id: h.name for h in holders}.values())],
+        held_by=[
+            mark_person_name(name)
+            for name in sorted({holder.person_id: holder.name for holder in holders}.values())
+        ],
         since_on=vacancy.since_on.isoformat(),
     )
     inbox.send_notification(
-        (h.person_id for h in holders), said, f"/c/{place.code}/council/seats/{seat.number}", now
+        (holder.person_id for holder in holders), message, f"/c/{place.code}/council/seats/{seat.number}", now
     )
 
 
@@ -131,5 +134,5 @@ def remind(by: Actor, person_id: int, until: date, place_code: str, now: datetim
     place = places.place(place_code)
     permit(by, "seat.remind", place.id, place.path)
     journal.write_audit_entry(by, "seat.remind", None, now, place=place.id, person=person_id)
-    told = build_message(TERM_ENDS, until={"day": until.isoformat()})
-    inbox.send_notification([person_id], told, f"/c/{place_code}/council", now)
+    message = build_message(TERM_ENDS, until={"day": until.isoformat()})
+    inbox.send_notification([person_id], message, f"/c/{place_code}/council", now)

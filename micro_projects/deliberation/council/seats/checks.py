@@ -26,19 +26,19 @@ SEATS, COMMITTEE = "council seats", "standing committee"
 
 def one_on_a_seat() -> Iterator[Finding]:
     """Yield a finding for each pair of overlapping terms on one seat."""
-    one, two = aliased(CouncilMember), aliased(CouncilMember)
-    first, second = aliased(RoleHolding), aliased(RoleHolding)
+    member_a, member_b = aliased(CouncilMember), aliased(CouncilMember)
+    term_a, term_b = aliased(RoleHolding), aliased(RoleHolding)
     query = (
         select(CouncilSeat.number, CouncilSeat.place_id)
-        .join(one, one.seat_id == CouncilSeat.id)
-        .join(two, and_(two.seat_id == one.seat_id, two.holding_id > one.holding_id))
-        .join(first, first.id == one.holding_id)
-        .join(second, second.id == two.holding_id)
+        .join(member_a, member_a.seat_id == CouncilSeat.id)
+        .join(member_b, and_(member_b.seat_id == member_a.seat_id, member_b.holding_id > member_a.holding_id))
+        .join(term_a, term_a.id == member_a.holding_id)
+        .join(term_b, term_b.id == member_b.holding_id)
         .where(
-            first.from_on < func.coalesce(second.until_on, LATEST),
-            second.from_on < func.coalesce(first.until_on, LATEST),
-            or_(first.until_on.is_(None), first.until_on > first.from_on),
-            or_(second.until_on.is_(None), second.until_on > second.from_on),
+            term_a.from_on < func.coalesce(term_b.until_on, LATEST),
+            term_b.from_on < func.coalesce(term_a.until_on, LATEST),
+            or_(term_a.until_on.is_(None), term_a.until_on > term_a.from_on),
+            or_(term_b.until_on.is_(None), term_b.until_on > term_b.from_on),
         )
     )
     for number, place_id in db.session.execute(query):

@@ -24,7 +24,7 @@ ORGANISERS = frozenset({"committee", "worker"})
 def desk(actor: Actor, now: datetime) -> list[DeskItem]:
     """Return the actor's tasks on by-elections, undeclared interests, recusal challenges and members off the roll."""
     items = _by_elections(actor, now)
-    if member_of := [h.place_id for h in actor.holdings if h.role == "council_member"]:
+    if member_of := [holding.place_id for holding in actor.holdings if holding.role == "council_member"]:
         for code in interest_queries.undeclared(actor.id, member_of):
             items.append(DeskItem(DECLARE, "council.interests", {"place": code}, None, {}))
         for session, number, starts_at in member_queries.challenged(actor.id):
@@ -32,10 +32,10 @@ def desk(actor: Actor, now: datetime) -> list[DeskItem]:
             items.append(
                 DeskItem(CHALLENGED, "council.recusals", {"code": session}, starts_at, facts, begins=True)
             )
-    if administers := [h.path for h in actor.holdings if h.role == "admin"]:
+    if administers := [holding.path for holding in actor.holdings if holding.role == "admin"]:
         for code, token, name in seat_queries.off_roll(administers, now.astimezone(ZONE).date()):
-            at = {"place": code, "token": token}
-            items.append(DeskItem(OFF_ROLL, "council.end_member", at, None, {"name": name}))
+            url_args = {"place": code, "token": token}
+            items.append(DeskItem(OFF_ROLL, "council.end_member", url_args, None, {"name": name}))
     return items
 
 
@@ -44,14 +44,21 @@ def _by_elections(actor: Actor, now: datetime) -> list[DeskItem]:
     items: list[DeskItem] = []
     today = now.astimezone(ZONE).date()
     for place, row, number in seat_queries.waiting_in(actor.paths(*ORGANISERS, "affairs")):
-        at, facts = {"place": place.code, "number": number}, {"place": place.name, "number": number}
-        there = actor.roles_in(place.path)
-        if row.state == "announced" and there & ORGANISERS and row.held_on <= today:
-            items.append(DeskItem(COUNT, "council.council_seat", at, None, facts))
-        if row.state == "counted" and "affairs" in there and actor.id not in (row.counted_by, row.winner_id):
-            items.append(DeskItem(CERTIFY, "council.council_seat", at, None, facts))
+        url_args, facts = {"place": place.code, "number": number}, {"place": place.name, "number": number}
+        local_roles = actor.roles_in(place.path)
+        if row.state == "announced" and local_roles & ORGANISERS and row.held_on <= today:
+            items.append(DeskItem(COUNT, "council.council_seat", url_args, None, facts))
+        if (
+            row.state == "counted"
+            and "affairs" in local_roles
+            and actor.id not in (row.counted_by, row.winner_id)
+        ):
+            items.append(DeskItem(CERTIFY, "council.council_seat", url_args, None, facts))
     for place, seat, vacancy in seat_queries.vacancies_in(actor.paths(*ORGANISERS)):
         until = datetime.combine(vacancy.due_on + timedelta(days=1), time(), ZONE)
-        at, facts = {"place": place.code, "number": seat.number}, {"place": place.name, "number": seat.number}
-        items.append(DeskItem(BY_ELECTION, "council.announce", at, until, facts))
+        url_args, facts = (
+            {"place": place.code, "number": seat.number},
+            {"place": place.name, "number": seat.number},
+        )
+        items.append(DeskItem(BY_ELECTION, "council.announce", url_args, until, facts))
     return items

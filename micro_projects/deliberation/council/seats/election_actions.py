@@ -87,22 +87,22 @@ def announce(
     journal.write_audit_entry(
         by, "seat.announce", None, now, seat=seat.number, place=place.id, by_election=row.id
     )
-    standing = seat_queries.candidates(row.id)
+    nominees = seat_queries.candidates(row.id)
     on = {"day": held_on.isoformat()}
-    words = ANNOUNCED_LOT if how == "lot" else ANNOUNCED
+    msgid = ANNOUNCED_LOT if how == "lot" else ANNOUNCED
     of_seat(
         "seat.by_election",
-        build_message(words, number=seat.number, seat=seat.name, on=on, venue=venue, n=len(standing)),
+        build_message(msgid, number=seat.number, seat=seat.name, on=on, venue=venue, n=len(nominees)),
         place,
         seat,
         now,
         candidates=[
             {
-                "lot_code": c.token if how == "lot" else None,
-                "number": c.row.number,
-                "person": mark_person_name(c.name),
+                "lot_code": nominee.token if how == "lot" else None,
+                "number": nominee.row.number,
+                "person": mark_person_name(nominee.name),
             }
-            for c in standing
+            for nominee in nominees
         ],
         chosen=how,
         held_on=held_on.isoformat(),
@@ -122,20 +122,20 @@ def _eligible(place: Place, seat: CouncilSeat, logins: Sequence[str], on: date) 
     """
     require(logins, seat_rules.NO_CANDIDATES)
     sitting = seat_queries.in_office(place.id, on, None)
-    listed: list[int] = []
+    person_ids: list[int] = []
     for line, login in enumerate(logins, 1):
         account = people.account(login)
         entry = people.entry_of(account.person_id) if account else None
-        fits = entry is not None and entry.place_id == place.id
+        is_eligible = entry is not None and entry.place_id == place.id
         if seat.kind == "grid":
-            fits = fits and entry is not None and entry.grid_id == seat.grid_id
+            is_eligible = is_eligible and entry is not None and entry.grid_id == seat.grid_id
         if seat.kind == "group":
-            fits = account is not None
+            is_eligible = account is not None
         person_id = account.person_id if account else 0
-        new = person_id not in sitting and person_id not in listed
-        require(fits and new, seat_rules.NOT_ELIGIBLE, line=line)
-        listed.append(person_id)
-    return listed
+        is_new = person_id not in sitting and person_id not in person_ids
+        require(is_eligible and is_new, seat_rules.NOT_ELIGIBLE, line=line)
+        person_ids.append(person_id)
+    return person_ids
 
 
 def count(
@@ -155,18 +155,20 @@ def count(
     permit(by, "seat.count", place.id, place.path)
     require(now.astimezone(ZONE).date() >= row.held_on, seat_rules.NOT_HELD_YET)
     require(row.state == "announced", seat_rules.NOT_ITS_TURN)
-    standing = seat_queries.candidates(row.id)
+    nominees = seat_queries.candidates(row.id)
     if row.how == "lot":
         require(seat_rules.is_six_dice(number), seat_rules.NOT_SIX_DICE)
         assert row.log_root is not None
-        first = seat_rules.drawn([c.token for c in standing], row.log_root, number)
-        winner: int | None = next(c.row.person_id for c in standing if c.token == first)
+        drawn_token = seat_rules.drawn([nominee.token for nominee in nominees], row.log_root, number)
+        winner: int | None = next(
+            nominee.row.person_id for nominee in nominees if nominee.token == drawn_token
+        )
         row.lot_number = number
     else:
-        cast = {c.row.person_id: votes.get(c.row.number, 0) for c in standing}
+        cast = {nominee.row.person_id: votes.get(nominee.row.number, 0) for nominee in nominees}
         require(seat_rules.counts_right(entitled, took_part, list(cast.values())), seat_rules.COUNTS_WRONG)
-        for one in standing:
-            one.row.votes = cast[one.row.person_id]
+        for candidate in nominees:
+            candidate.row.votes = cast[candidate.row.person_id]
         row.entitled, row.took_part = entitled, took_part
         winner = seat_rules.winner(cast)
     row.counted_by = by.id
@@ -192,15 +194,15 @@ def certify(by: Actor, place: Place, row: ByElection, now: datetime) -> None:
     row.certified_by = by.id
     journal.apply_transition(row, BY_ELECTION, "certify", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
-    standing = seat_queries.candidates(row.id)
-    name = next(c.name for c in standing if c.row.person_id == row.winner_id)
+    nominees = seat_queries.candidates(row.id)
+    name = next(nominee.name for nominee in nominees if nominee.row.person_id == row.winner_id)
     of_seat(
         "seat.result",
         build_message(CERTIFIED, number=seat.number, seat=seat.name, name=name),
         place,
         seat,
         now,
-        **_counts(row, standing),
+        **_counts(row, nominees),
         certified_by=mark_person_name(by.name),
         winner=mark_person_name(name),
     )
@@ -224,9 +226,9 @@ def void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -
 
 def _void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) -> None:
     """Void a by-election and publish the reason; raises `Refused` if `by` is a candidate in it."""
-    standing = seat_queries.candidates(row.id)
-    own = seat_rules.OWN_VOID if row.state == "announced" else seat_rules.OWN_ELECTION
-    require(all(c.row.person_id != by.id for c in standing), own)
+    nominees = seat_queries.candidates(row.id)
+    refusal = seat_rules.OWN_VOID if row.state == "announced" else seat_rules.OWN_ELECTION
+    require(all(nominee.row.person_id != by.id for nominee in nominees), refusal)
     row.reason = reason
     journal.apply_transition(row, BY_ELECTION, "void", by=by, at=now, place=place.id)
     seat = db.session.get_one(CouncilSeat, row.seat_id)
@@ -236,18 +238,22 @@ def _void(by: Actor, place: Place, row: ByElection, reason: str, now: datetime) 
         place,
         seat,
         now,
-        **_counts(row, standing),
+        **_counts(row, nominees),
         reason=mark_user_text(reason),
     )
 
 
-def _counts(row: ByElection, standing: Sequence[Standing]) -> dict[str, object]:
+def _counts(row: ByElection, nominees: Sequence[Standing]) -> dict[str, object]:
     """Return the public log facts for a by-election: method, turnout and votes per candidate."""
     return {
         "chosen": row.how,
         "counts": [
-            {"number": c.row.number, "person": mark_person_name(c.name), "votes": c.row.votes}
-            for c in standing
+            {
+                "number": nominee.row.number,
+                "person": mark_person_name(nominee.name),
+                "votes": nominee.row.votes,
+            }
+            for nominee in nominees
         ],
         "entitled": row.entitled,
         "held_on": row.held_on.isoformat(),

@@ -42,7 +42,8 @@ class AddSeat(Form):
 
     number = IntegerField(_l("席位号"), [InputRequired(_l("请填写席位号。")), NumberRange(1, 999)])
     kind = SelectField(
-        _l("代表什么"), choices=[SelectChoice(k, _l(v)) for k, v in seat_rules.SEAT_KINDS.items()]
+        _l("代表什么"),
+        choices=[SelectChoice(code, _l(label)) for code, label in seat_rules.SEAT_KINDS.items()],
     )
     grid = SelectField(_l("哪个网格（网格席位必选）"), [Optional()])
     name = StringField(
@@ -57,7 +58,9 @@ class AddMember(Form):
 
     login = StringField(_l("账号"), [required(), at_most(80)], description=_l("先建立账号，再登记为成员。"))
     seat = SelectField(_l("席位"), [required()])
-    chosen = SelectField(_l("怎样产生"), choices=[SelectChoice(k, _l(v)) for k, v in CHOSEN.items()])
+    chosen = SelectField(
+        _l("怎样产生"), choices=[SelectChoice(code, _l(label)) for code, label in CHOSEN.items()]
+    )
     from_on = DateField(_l("任期开始"), [required()])
     until_on = DateField(_l("任期结束（当天不再任职）"), [required()])
     submit = SubmitField(_l("登记成员"))
@@ -66,7 +69,9 @@ class AddMember(Form):
 class EndMember(Form):
     """Form for ending a member's term early."""
 
-    why = SelectField(_l("离任原因"), choices=[SelectChoice(k, _l(v)) for k, v in seat_rules.LEFT.items()])
+    why = SelectField(
+        _l("离任原因"), choices=[SelectChoice(code, _l(label)) for code, label in seat_rules.LEFT.items()]
+    )
     on = DateField(_l("从哪一天起不再任职"), [required()])
     submit = SubmitField(_l("登记离任"))
 
@@ -81,7 +86,9 @@ class Resign(Form):
 class Announce(Form):
     """Form for announcing a by-election and its candidates."""
 
-    how = SelectField(_l("怎样产生"), choices=[SelectChoice(k, _l(v)) for k, v in CHOSEN.items()])
+    how = SelectField(
+        _l("怎样产生"), choices=[SelectChoice(code, _l(label)) for code, label in CHOSEN.items()]
+    )
     held_on = DateField(_l("举行日期"), [required()])
     venue = StringField(_l("地点"), [required(), at_most(120)], description=_l("居民可以到场监督。"))
     until_on = DateField(_l("新成员的任期结束（当天不再任职）"), [required()])
@@ -122,7 +129,7 @@ class DeclareInterest(Form):
     """Form for declaring one interest, kept short so that it works in large print."""
 
     kind = SelectField(
-        _l("哪一类"), choices=[SelectChoice(k, _l(v)) for k, v in interest_rules.KINDS.items()]
+        _l("哪一类"), choices=[SelectChoice(code, _l(label)) for code, label in interest_rules.KINDS.items()]
     )
     text = TextAreaField(
         _l("具体内容（会公开）"),
@@ -157,7 +164,9 @@ class DeclareInterest(Form):
     def validate_kind(self, field: SelectField) -> None:
         """Reject a `kind` that contradicts the relative or organisation entered, which would otherwise be dropped."""
         kin = (self.relation, self.kin_name, self.kin_code)
-        if field.data != "kin" and not all(adds_nothing(one.data, "本人") for one in kin):  # zh only
+        if field.data != "kin" and not all(
+            adds_nothing(kin_field.data, "本人") for kin_field in kin
+        ):  # zh only
             raise ValidationError(_l("下面填了亲属，这里请选“亲属”；不是申报亲属的，请清空亲属的三栏。"))
         if field.data == "none" and (self.organisation.data or self.credit_code.data):
             raise ValidationError(_l("下面填了单位，这里请选是哪一类；确实没有的，请清空单位的两栏。"))
@@ -183,7 +192,7 @@ class DraftCommittee(Form):
     members = Ticks(_l("成员（五至九位）"))
     purposes = Ticks(
         _l("授权事项"),
-        choices=[SelectChoice(k, _l(v)) for k, v in committee_rules.MAY.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in committee_rules.MAY.items()],
     )
     limit = DecimalField(
         _l("每项涉及金额不超过（元）"), [InputRequired(_l("请填写金额。")), NumberRange(0, 10_000_000)]

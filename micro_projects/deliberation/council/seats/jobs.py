@@ -32,8 +32,8 @@ def _start(on: date) -> datetime:
 
 def empty(now: datetime) -> Iterator[Due]:
     """Yield a job for each empty council seat that has no vacancy record."""
-    for one in seat_queries.unnoted(_day(now)):
-        yield Due(f"{one.seat_id}:{one.since_on}", _start(one.since_on))
+    for seat in seat_queries.unnoted(_day(now)):
+        yield Due(f"{seat.seat_id}:{seat.since_on}", _start(seat.since_on))
 
 
 def note(due: Due, now: datetime) -> None:

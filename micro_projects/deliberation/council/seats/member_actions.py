@@ -125,21 +125,23 @@ def resign(by: Actor, place: Place, on: date, now: datetime) -> None:
     _leave(by, place, by.id, on, "resigned", now)
 
 
-def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: datetime) -> None:
+def _leave(by: Actor, place: Place, person_id: int, on: date, reason: str, now: datetime) -> None:
     """End a member's term on `on`, cancel its renewals, publish the departure and record any vacancy."""
     holding = require_found(queries.holding(place.id, person_id, on), refusals.NO_SUCH_MEMBER)
     require(on > holding.from_on, TERM_OF_NO_DAY)
     # a past session's quorum base must not change
-    if last := member_queries.last_attended(place.id, person_id):
-        first = queries.day_of(last) + timedelta(days=last.ended_at is not None)
-        require(on >= first, seat_rules.LEFT_BEFORE_SESSION, session=last.code)
+    if last_session := member_queries.last_attended(place.id, person_id):
+        earliest_day = queries.day_of(last_session) + timedelta(days=last_session.ended_at is not None)
+        require(on >= earliest_day, seat_rules.LEFT_BEFORE_SESSION, session=last_session.code)
     holding.until_on = on
-    journal.write_audit_entry(by, "council.end_member", None, now, person=person_id, place=place.id, why=why)
+    journal.write_audit_entry(
+        by, "council.end_member", None, now, person=person_id, place=place.id, why=reason
+    )
     people_hooks.role_ended.emit(holding, now)
     row = db.session.get(CouncilMember, holding.id)
     if row is None:
         return  # the role predates seats; its own log entry records the end
-    again, row.left_why = bool(row.left_why), row.left_why or why  # keep the first reason
+    had_left, row.left_why = bool(row.left_why), row.left_why or reason  # keep the first reason
     for renewal in seat_queries.renewals(row.seat_id, person_id, on):
         renewal.until_on = renewal.from_on
         people_hooks.role_ended.emit(renewal, now)
@@ -148,16 +150,16 @@ def _leave(by: Actor, place: Place, person_id: int, on: date, why: str, now: dat
     name = people_queries.names([person_id])[person_id]
     of_seat(
         "member.left",
-        build_message(LEFT[why], name=name, number=seat.number, seat=seat.name),
+        build_message(LEFT[reason], name=name, number=seat.number, seat=seat.name),
         place,
         seat,
         now,
         last_on=on.isoformat(),
         person=mark_person_name(name),
-        why=why,
+        why=reason,
     )
-    followed = seat_queries.sits(seat.id, on, None)
-    if (again or followed) and seat_queries.open_vacancy(seat.id) is None:
+    has_successor = seat_queries.sits(seat.id, on, None)
+    if (had_left or has_successor) and seat_queries.open_vacancy(seat.id) is None:
         return  # a successor has already been chosen
     filled(seat, on, now)  # supersede any vacancy recorded for a later date
     note_vacancy(by, place, seat, on, now, early=True)

@@ -27,20 +27,20 @@ def members_of(session: CouncilSession) -> list[Member]:
     in_office = queries.members(session.place_id, queries.day_of(session))
     if session.committee_id is None:
         return in_office
-    chosen = committee_queries.member_ids(session.committee_id)
-    return [m for m in in_office if m.person_id in chosen]
+    committee_ids = committee_queries.member_ids(session.committee_id)
+    return [member for member in in_office if member.person_id in committee_ids]
 
 
 def names_in(session: CouncilSession) -> dict[int, str]:
     """Return the display names of a session's members, keyed by person id."""
-    return {m.person_id: m.name for m in members_of(session)}
+    return {member.person_id: member.name for member in members_of(session)}
 
 
 def signers(session: CouncilSession, round_: int) -> list[queries.SignLine]:
     """Return the signers of a session's minutes in one signing round, with the names used in the minutes."""
-    lines = [one for one in queries.sign_lines(session.id) if one.round == round_]
+    lines = [line for line in queries.sign_lines(session.id) if line.round == round_]
     names = names_in(session)
-    return [one._replace(name=names.get(one.person_id, one.name)) for one in lines]
+    return [line._replace(name=names.get(line.person_id, line.name)) for line in lines]
 
 
 def last_attended(place_id: int, person_id: int) -> CouncilSession | None:

@@ -37,23 +37,28 @@ def today() -> date:
 @allow("council.read")
 def members(place: str) -> Any:
     """Show a community's council seats, members and vacancies. A member also sees their upcoming recusals."""
-    community, who = places.community(place), get_actor_or_none()
-    listed = queries.members(community.id, today())
+    community, actor = places.community(place), get_actor_or_none()
+    sitting = queries.members(community.id, today())
     seats = seat_queries.seats(community.id, today())
     return render_template(
         "deliberation/council/seats/members.html",
         place=community,
-        members=listed,
-        lines=[(seat, [m for m in listed if m.number == seat.number]) for seat in seats],
-        unseated=[m for m in listed if not m.number],
+        members=sitting,
+        lines=[
+            (seat, [sitting_member for sitting_member in sitting if sitting_member.number == seat.number])
+            for seat in seats
+        ],
+        unseated=[sitting_member for sitting_member in sitting if not sitting_member.number],
         vacancies=seat_queries.vacancies(community.id),
         interests=interest_queries.register(community.id, today()),
         chosen=rules.CHOSEN,
         kinds=seat_rules.SEAT_KINDS,
         today=today(),
-        may_add=may(who, "council.add_member", community.id, community.path),
-        seated=who if who and any(m.person_id == who.person_id for m in listed) else None,
-        aside=member_queries.next_aside(community.id, who.id) if who else [],
+        may_add=may(actor, "council.add_member", community.id, community.path),
+        seated=actor
+        if actor and any(sitting_member.person_id == actor.person_id for sitting_member in sitting)
+        else None,
+        aside=member_queries.next_aside(community.id, actor.id) if actor else [],
         words=interest_rules.KINDS,
     )
 
@@ -67,7 +72,11 @@ def _add_form(place: Place) -> AddMember:
     """Build the form for adding a member, offering the seats that are vacant or whose term ends soon."""
     form = AddMember()
     soon = today() + seat_rules.TERM_ENDING
-    taken = {m.number for m in queries.members(place.id, today()) if m.until_on is None or m.until_on > soon}
+    taken = {
+        sitting_member.number
+        for sitting_member in queries.members(place.id, today())
+        if sitting_member.until_on is None or sitting_member.until_on > soon
+    }
     form.seat.choices = [
         SelectChoice(str(seat.number), f"{seat.number} · {seat.name}")
         for seat in seat_queries.seats(place.id, today())
@@ -93,7 +102,7 @@ def add_member_post(place: str) -> Any:
     _require("council.add_member", community)
     form = _add_form(community)
 
-    def do(at: datetime) -> Any:
+    def register_member(at: datetime) -> Any:
         """Add the account named in the form as a council member."""
         account = require_found(people.account(form.login.data), refusals.NO_ACCOUNT)
         member_actions.add_member(
@@ -109,18 +118,18 @@ def add_member_post(place: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        register_member,
         lambda refused: _page("add_member", community, form, refused),
         url_for("council.members", place=place),
         within=publish,
     )
 
 
-def _page(template: str, place: Place, form: Any, refused: Refused | None = None, **more: Any) -> str:
+def _page(template: str, place: Place, form: Any, refused: Refused | None = None, **context: Any) -> str:
     """Render the named form page about council membership, with the error message if there is one."""
     extra = format_refusal_lines(refused) if refused else None
     return render_template(
-        f"deliberation/council/seats/{template}.html", place=place, form=form, extra=extra, **more
+        f"deliberation/council/seats/{template}.html", place=place, form=form, extra=extra, **context
     )
 
 
@@ -130,8 +139,11 @@ def end_member(place: str, token: str) -> Any:
     """Show or submit the form that ends a member's term early."""
     community, form = places.community(place), EndMember()
     _require("council.end_member", community)
-    listed = queries.members(community.id, today())
-    member = require_found(next((m for m in listed if m.token == token), None), refusals.NO_SUCH_MEMBER)
+    sitting = queries.members(community.id, today())
+    member = require_found(
+        next((sitting_member for sitting_member in sitting if sitting_member.token == token), None),
+        refusals.NO_SUCH_MEMBER,
+    )
     return handle_form(
         form,
         lambda at: member_actions.end_member(

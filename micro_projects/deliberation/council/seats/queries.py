@@ -244,7 +244,7 @@ def off_roll(paths: Sequence[str], on: date) -> list[tuple[str, str, str]]:
             ~entry,
         )
     )
-    return [(r[0], r[1], r[2]) for r in db.session.execute(query)] if paths else []
+    return [(row[0], row[1], row[2]) for row in db.session.execute(query)] if paths else []
 
 
 def by_election(place_id: int, by_election_id: int) -> ByElection:
@@ -286,15 +286,17 @@ def candidates(by_election_id: int) -> list[Standing]:
         .where(Candidate.by_election_id == by_election_id)
     )
     rows = [Standing(*row) for row in db.session.execute(query.order_by(Candidate.number))]
-    full = secrets([one.row.person_id for one in rows], "name")
-    return [one._replace(name=full.get(one.row.person_id, one.name)) for one in rows]
+    full_names = secrets([candidate.row.person_id for candidate in rows], "name")
+    return [
+        candidate._replace(name=full_names.get(candidate.row.person_id, candidate.name)) for candidate in rows
+    ]
 
 
 def waiting_in(paths: Sequence[str]) -> list[tuple[Place, ByElection, int]]:
     """Return (community, by-election, seat number) for by-elections under `paths` awaiting a count or
     certification.
     """
-    return [(r[0], r[1], r[2]) for r in db.session.execute(*_waiting(paths))] if paths else []
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_waiting(paths))] if paths else []
 
 
 @built_once
@@ -310,7 +312,7 @@ def _waiting(below: Sequence[str]) -> Executable:
 
 def vacancies_in(paths: Sequence[str]) -> list[tuple[Place, CouncilSeat, Vacancy]]:
     """Return (community, seat, vacancy) for open vacancies under `paths` that have no by-election running."""
-    return [(r[0], r[1], r[2]) for r in db.session.execute(*_vacancies(paths))] if paths else []
+    return [(row[0], row[1], row[2]) for row in db.session.execute(*_vacancies(paths))] if paths else []
 
 
 @built_once

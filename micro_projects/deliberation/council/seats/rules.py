@@ -126,8 +126,8 @@ def winner(votes: Mapping[int, int]) -> int | None:
     vote.
     """
     best = max(votes.values(), default=0)
-    first = [one for one, count in votes.items() if count == best]
-    return first[0] if best > 0 and len(first) == 1 else None
+    leaders = [candidate for candidate, count in votes.items() if count == best]
+    return leaders[0] if best > 0 and len(leaders) == 1 else None
 
 
 def is_six_dice(number: str) -> bool:
@@ -142,4 +142,4 @@ def drawn(tokens: Sequence[str], log_root: bytes, number: str) -> str:
 
 def counts_right(entitled: int, took_part: int, votes: Sequence[int]) -> bool:
     """Return whether a poll's figures are consistent: no negatives, and total votes <= turnout <= electorate."""
-    return 0 <= took_part <= entitled and all(v >= 0 for v in votes) and sum(votes) <= took_part
+    return 0 <= took_part <= entitled and all(count >= 0 for count in votes) and sum(votes) <= took_part

@@ -37,9 +37,9 @@ def council_seat(place: str, number: int) -> Any:
     return _seat_page(places.community(place), number)
 
 
-def _seat_page(place: Place, number: int, **more: Any) -> str:
+def _seat_page(place: Place, number: int, **overrides: Any) -> str:
     """Render a council seat with its terms, vacancy and by-elections."""
-    seat, who = seat_queries.seat(place.id, number), get_actor_or_none()
+    seat, actor = seat_queries.seat(place.id, number), get_actor_or_none()
     elections = seat_queries.by_elections(place.id, seat.id)
     latest = elections[0] if elections else None
     record_version(latest.id if latest else 0)
@@ -57,11 +57,11 @@ def _seat_page(place: Place, number: int, **more: Any) -> str:
         chosen=rules.CHOSEN,
         left=seat_rules.LEFT,
         states=seat_rules.BY_ELECTION_STATES,
-        may_announce=may(who, "seat.announce", place.id, place.path),
-        may_certify=may(who, "seat.certify", place.id, place.path)
+        may_announce=may(actor, "seat.announce", place.id, place.path),
+        may_certify=may(actor, "seat.certify", place.id, place.path)
         and latest is not None
-        and (who is not None and who.person_id not in (latest.counted_by, latest.winner_id)),
-        **{"count": Count(None), "void": Void(None), "extra": None} | more,
+        and (actor is not None and actor.person_id not in (latest.counted_by, latest.winner_id)),
+        **{"count": Count(None), "void": Void(None), "extra": None} | overrides,
     )
 
 
@@ -74,7 +74,7 @@ def add_seat(place: str) -> Any:
     grids = {grid.code: grid for grid in places.grids(community.id)}
     form.grid.choices = [
         SelectChoice("", ""),
-        *(SelectChoice(code, get_place_name(g)) for code, g in grids.items()),
+        *(SelectChoice(code, get_place_name(area)) for code, area in grids.items()),
     ]
     grid = grids.get(form.grid.data or "") if form.kind.data == "grid" else None
     values = (form.number.data, form.kind.data, form.name.data, grid, form.from_on.data)
@@ -100,12 +100,12 @@ def announce(place: str, number: int) -> Any:
     require(may(get_actor(), "seat.announce", community.id, community.path), NOT_ALLOWED)
     seat = seat_queries.seat(community.id, number)
 
-    def do(at: datetime) -> None:
+    def announce_election(at: datetime) -> None:
         """Announce the by-election described in the form."""
-        said = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, form.logins())
-        seat_election_actions.announce(get_actor(), community, seat, *said, at)
+        values = (form.how.data, form.held_on.data, form.venue.data, form.until_on.data, form.logins())
+        seat_election_actions.announce(get_actor(), community, seat, *values, at)
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the form for announcing a by-election, with any error."""
         return render_template(
             "deliberation/council/seats/by_election.html",
@@ -115,7 +115,9 @@ def announce(place: str, number: int) -> Any:
             extra=format_refusal_lines(refused),
         )
 
-    return handle_form(form, do, page, lambda _done: _back(place, number), within=publish)
+    return handle_form(
+        form, announce_election, render_page, lambda _done: _back(place, number), within=publish
+    )
 
 
 def _back(place: str, number: int) -> Any:
@@ -141,8 +143,8 @@ def _votes() -> dict[int, int]:
     An unreadable value raises `Refused` (422): treating it as zero could elect the wrong candidate.
     """
     return {
-        candidate: require_found(as_typed(typed), seat_rules.VOTES_UNREAD, number=candidate)
-        for name, typed in request.form.items()
+        candidate: require_found(as_typed(value), seat_rules.VOTES_UNREAD, number=candidate)
+        for name, value in request.form.items()
         if name.startswith("votes-") and (candidate := parse_integer(name[6:])) is not None
     }
 
@@ -202,14 +204,14 @@ def _void(place: str, number: int) -> Any:
     """Handle the form that voids a seat's latest by-election."""
     community, form = places.community(place), Void()
 
-    def do(at: datetime) -> Any:
+    def void_election(at: datetime) -> Any:
         """Void the seat's latest by-election with the submitted reason."""
         row = _latest(community, number)
         seat_election_actions.void(get_actor(), community, row, form.reason.data, at)
 
     return handle_form(
         form,
-        do,
+        void_election,
         lambda refused: _seat_page(community, number, void=form, extra=format_refusal_lines(refused)),
         lambda _: _back(place, number),
         within=publish,

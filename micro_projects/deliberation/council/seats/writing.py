@@ -26,8 +26,8 @@ def of_seat(
     """Publish a log entry about a seat. Does nothing if the district's public log has not been started."""
     if not has_log():
         return
-    named = {"name": seat.name, "number": seat.number, "seat_kind": seat.kind}
-    disclose(kind, sentence, place_id=place.id, path=place.path, at=now, facts=named | facts)
+    seat_facts = {"name": seat.name, "number": seat.number, "seat_kind": seat.kind}
+    disclose(kind, sentence, place_id=place.id, path=place.path, at=now, facts=seat_facts | facts)
 
 
 def note_vacancy(

@@ -77,8 +77,8 @@ def open_ballots(hall: SessionState, motion: Motion) -> Counter[str]:
     the key is lost.
     """
     marks = hall.marks.get(motion.id, set())
-    few = vote_rules.SMALLEST_SECRET
-    require(len(marks) >= few, vote_refusals.TOO_FEW_BALLOTS, voted=len(marks), least=few)
+    minimum = vote_rules.SMALLEST_SECRET
+    require(len(marks) >= minimum, vote_refusals.TOO_FEW_BALLOTS, voted=len(marks), least=minimum)
     key = require_found(secret_queries.key(motion.id), vote_refusals.KEY_GONE)
     query = select(SecretSealed.sealed).where(SecretSealed.motion_id == motion.id)
     choices = [sealing.unseal(key, sealed).decode() for sealed in db.session.scalars(query)]
@@ -116,16 +116,16 @@ def give_slip(by: Actor, session: CouncilSession, motion: Motion, person_id: int
     can overwrite the ballot.
     """
     permit(by, "motion.give_slip", session.place_id, session.path)
-    hall = halls.load_session_state(session)
-    _require_secret(hall, motion)
-    require(person_id in hall.here, refusals.NOT_HERE)
-    require(hall.here[person_id].channel == "in_person", vote_refusals.SLIP_IN_ROOM)
-    require(person_id in {m.person_id for m in hall.voters(motion)}, refusals.RECUSED)
-    require(person_id not in hall.marks.get(motion.id, ()), vote_refusals.HAS_VOTED)
+    session_state = halls.load_session_state(session)
+    _require_secret(session_state, motion)
+    require(person_id in session_state.here, refusals.NOT_HERE)
+    require(session_state.here[person_id].channel == "in_person", vote_refusals.SLIP_IN_ROOM)
+    require(person_id in {member.person_id for member in session_state.voters(motion)}, refusals.RECUSED)
+    require(person_id not in session_state.marks.get(motion.id, ()), vote_refusals.HAS_VOTED)
     code = base32.generate_code(SLIP_LENGTH)
     mac = secret_keys.slip_mac(require_found(secret_queries.key(motion.id), vote_refusals.KEY_GONE), code)
-    mine = (SecretSlip.motion_id == motion.id, SecretSlip.person_id == person_id)
-    db.session.execute(delete(SecretSlip).where(*mine))
+    slip_conditions = (SecretSlip.motion_id == motion.id, SecretSlip.person_id == person_id)
+    db.session.execute(delete(SecretSlip).where(*slip_conditions))
     row = {"motion_id": motion.id, "person_id": person_id, "mac": mac, "used": False}
     db.session.execute(insert(SecretSlip).values(row))
     journal.write_audit_entry(
@@ -143,14 +143,14 @@ def vote_by_slip(
     `by` is always an anonymous actor, regardless of who is signed in on the shared tablet.
     """
     permit(by, "motion.vote_by_slip", session.place_id, session.path)
-    hall = halls.load_session_state(session)
-    _require_secret(hall, motion)
+    session_state = halls.load_session_state(session)
+    _require_secret(session_state, motion)
     slip = require_found(secret_queries.slip(motion.id, code), vote_refusals.NO_SLIP)
     require(not slip.used, vote_refusals.SLIP_USED)
-    require(slip.person_id in {m.person_id for m in hall.voters(motion)}, refusals.RECUSED)
+    require(slip.person_id in {member.person_id for member in session_state.voters(motion)}, refusals.RECUSED)
     # A copy of the code must not overwrite a ballot cast on the member's own phone.
-    require(slip.person_id not in hall.marks.get(motion.id, ()), vote_refusals.VOTED_ALREADY)
-    cast(hall, motion, slip.person_id, choice)
+    require(slip.person_id not in session_state.marks.get(motion.id, ()), vote_refusals.VOTED_ALREADY)
+    cast(session_state, motion, slip.person_id, choice)
     slip.used = True
     db.session.flush()
     journal.write_audit_entry(
@@ -158,9 +158,9 @@ def vote_by_slip(
     )
 
 
-def _require_secret(hall: SessionState, motion: Motion) -> None:
+def _require_secret(session_state: SessionState, motion: Motion) -> None:
     """Raise `Refused` unless a secret vote on the motion is under way in an open session."""
-    running = motion.state == "voting" and motion.form == "secret" and hall.session.state == "open"
+    running = motion.state == "voting" and motion.form == "secret" and session_state.session.state == "open"
     require(running, refusals.NOT_VOTING)
 
 

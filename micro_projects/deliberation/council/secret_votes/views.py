@@ -32,13 +32,13 @@ def give_slip(code: str, number: int) -> Any:
     motion = queries.motion(session.id, number)
     with begin_write() as at:
         names = member_queries.names_in(session)
-        given = [
-            (names.get(p, ""), secret_actions.give_slip(get_actor(), session, motion, p, at))
-            for p in dict.fromkeys(people)
+        issued = [
+            (names.get(person_id, ""), secret_actions.give_slip(get_actor(), session, motion, person_id, at))
+            for person_id in dict.fromkeys(people)
         ]
-    here = url_for("council.slips", code=code, number=number)
-    store_secret(here, given, at)
-    return _unkept(redirect(here, 303) if by_browser() else slips(code, number))
+    slips_url = url_for("council.slips", code=code, number=number)
+    store_secret(slips_url, issued, at)
+    return _unkept(redirect(slips_url, 303) if by_browser() else slips(code, number))
 
 
 @bp.get("/sessions/<code>/motions/<int:number>/slips")
@@ -48,8 +48,8 @@ def slips(code: str, number: int) -> Any:
 
     They can be reloaded for 15 minutes; after that, redirect to the chair's page.
     """
-    given = read_secret(url_for("council.slips", code=code, number=number), now())
-    if given is None:
+    issued = read_secret(url_for("council.slips", code=code, number=number), now())
+    if issued is None:
         return redirect(url_for("council.chair", code=code), 303)
     session = queries.session(code)
     motion = queries.motion(session.id, number)
@@ -57,7 +57,7 @@ def slips(code: str, number: int) -> Any:
         "deliberation/council/vote_slips.html",
         session=session,
         motion=motion,
-        slips=given,
+        slips=issued,
         shown=wording.format_stored_message,
     )
     return _unkept(Response(page))
@@ -93,15 +93,15 @@ def tablet_vote(code: str) -> Any:
     session = queries.session(code)
     try:
         choice = chosen("choice", rules.VOTES)
-        typed = base32.normalize_code(request.form.get("code", "")[:40])
-        require(base32.is_valid_code(typed, secret_actions.SLIP_LENGTH), vote_refusals.SLIP_MISTYPED)
+        slip_code = base32.normalize_code(request.form.get("code", "")[:40])
+        require(base32.is_valid_code(slip_code, secret_actions.SLIP_LENGTH), vote_refusals.SLIP_MISTYPED)
         motion = secret_queries.running(session.id)
         require(motion is not None, vote_refusals.NOTHING_SECRET)
         assert motion is not None
-        if secret_queries.slip(motion.id, typed) is None:
+        if secret_queries.slip(motion.id, slip_code) is None:
             raise _unknown(code)
         with begin_write() as at:
-            secret_actions.vote_by_slip(secret_actions.VISITOR, session, motion, typed, choice, at)
+            secret_actions.vote_by_slip(secret_actions.VISITOR, session, motion, slip_code, choice, at)
     except Refused as refused:
         return _tablet(code, format_refusal_lines(refused), refused.refusal.status)
     return _unkept(redirect(url_for("council.tablet", code=code, done=1), 303))
@@ -117,9 +117,9 @@ def _unknown(code: str) -> Refused:
     return Refused(vote_refusals.NO_SLIP)
 
 
-def _unkept(answer: Any) -> Response:
+def _unkept(result: Any) -> Response:
     """Add headers that prevent caching and referrer leakage to a response, and return it."""
-    response: Response = answer
+    response: Response = result
     response.headers["Cache-Control"] = "no-store"
     response.headers["Referrer-Policy"] = "no-referrer"
     return response

@@ -87,7 +87,7 @@ def add_free_item(session: CouncilSession, topic: str, now: datetime) -> AgendaI
     Raises `Refused` beyond a committee's mandate.
     """
     committee_limits.require_within(session, [(rules.FREE, None)])
-    number = 1 + max((i.number for i in halls.load_session_state(session).items), default=0)
+    number = 1 + max((existing.number for existing in halls.load_session_state(session).items), default=0)
     item = new_item(
         session,
         number,
@@ -118,10 +118,10 @@ def check_in_all(
     """Check in the members `people` by `channel`. Anyone but the chair may only check themselves in, as online."""
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
-    hall, chairs = halls.load_session_state(session), queries.chairs(by, session)
+    session_state, chairs = halls.load_session_state(session), queries.chairs(by, session)
     for person_id in dict.fromkeys(people):
         require(chairs or (by.id == person_id and channel == "online"), refusals.ONLINE_ONLY)
-        record_presence(by, hall, person_id, channel, now)
+        record_presence(by, session_state, person_id, channel, now)
 
 
 @in_session
@@ -130,10 +130,10 @@ def check_in_others(by: Actor, session: CouncilSession, people: Sequence[int], n
     permit(by, "session.check_in", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session), refusals.ONLINE_ONLY)
-    hall = halls.load_session_state(session)
+    session_state = halls.load_session_state(session)
     for person in dict.fromkeys(people):
-        if person not in hall.here:
-            record_presence(by, hall, person, "in_person", now)
+        if person not in session_state.here:
+            record_presence(by, session_state, person, "in_person", now)
 
 
 def record_presence(
@@ -175,18 +175,18 @@ def leave(by: Actor, session: CouncilSession, person_id: int, now: datetime) -> 
     permit(by, "session.leave", session.place_id, session.path)
     require(session.state in ("checking_in", "open"), refusals.NOT_OPEN)
     require(queries.chairs(by, session) or by.id == person_id, refusals.FOR_ANOTHER)
-    hall = halls.load_session_state(session)
-    require(person_id in hall.here, refusals.NOT_HERE)
-    require(by.id == person_id or not has_voted_now(hall, person_id), vote_refusals.VOTED_NOW)
-    take_back_vote(hall, person_id)
-    hall.here[person_id].left_at = now
+    session_state = halls.load_session_state(session)
+    require(person_id in session_state.here, refusals.NOT_HERE)
+    require(by.id == person_id or not has_voted_now(session_state, person_id), vote_refusals.VOTED_NOW)
+    take_back_vote(session_state, person_id)
+    session_state.here[person_id].left_at = now
     db.session.flush()
     journal.write_audit_entry(by, "session.leave", session.ref, now, person=person_id)
 
 
 def without_former_members(hall: SessionState, now: datetime) -> SessionState:
     """Check out attendees whose term has ended, removing any vote in progress; return the refreshed session state."""
-    former = [a for a in hall.attendance if a.left_at is None and a.person_id not in hall.names]
+    former = [row for row in hall.attendance if row.left_at is None and row.person_id not in hall.names]
     for attendance in former:
         take_back_vote(hall, attendance.person_id)
         attendance.left_at = now
@@ -233,10 +233,14 @@ def put_off(by: Actor, session: CouncilSession, item: AgendaItem, now: datetime)
     """Postpone an item to the next session; its motions lapse. Raises `Refused` during a named vote on it."""
     permit(by, "item.put_off", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.load_session_state(session)
-    watched = hall.voting is not None and hall.voting.item_id == item.id and hall.voting.form != "secret"
-    require(not watched, refusals.VOTE_RUNNING)  # nobody may stop a vote they see going badly
-    leave_item(by, hall, item, now)
+    session_state = halls.load_session_state(session)
+    open_vote_running = (
+        session_state.voting is not None
+        and session_state.voting.item_id == item.id
+        and session_state.voting.form != "secret"
+    )
+    require(not open_vote_running, refusals.VOTE_RUNNING)  # nobody may stop a vote they see going badly
+    leave_item(by, session_state, item, now)
 
 
 def leave_item(by: Actor, hall: SessionState, item: AgendaItem, now: datetime) -> None:
@@ -252,12 +256,12 @@ def close(by: Actor, session: CouncilSession, now: datetime) -> bool:
     """
     permit(by, "session.close", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
-    hall = halls.load_session_state(session)
-    require(hall.voting is None, refusals.VOTE_RUNNING)
-    if not hall.count().met:
-        end_without_quorum(by, session, hall, now)
+    session_state = halls.load_session_state(session)
+    require(session_state.voting is None, refusals.VOTE_RUNNING)
+    if not session_state.count().met:
+        end_without_quorum(by, session, session_state, now)
         return False
-    mark_closed(by, hall, now, now)
+    mark_closed(by, session_state, now, now)
     minutes_actions.draft(by, session, now)
     return True
 
@@ -281,21 +285,21 @@ def adjourn(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Adjourn a session for lack of quorum. Raises `Refused` if it has a quorum or its start time has not come."""
     permit(by, "session.adjourn", session.place_id, session.path)
     require(now >= session.starts_at, refusals.NOT_YET_DUE, starts=session.starts_at)
-    hall = halls.load_session_state(session)
-    require(not hall.count().met, refusals.HAS_QUORUM)
-    end_without_quorum(by, session, hall, now)
+    session_state = halls.load_session_state(session)
+    require(not session_state.count().met, refusals.HAS_QUORUM)
+    end_without_quorum(by, session, session_state, now)
 
 
 @in_session
 def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None:
     """End a session that was left open, or never opened or recorded; run by the scheduler."""
     permit(by, "session.adjourn_forgotten", session.place_id, session.path)
-    hall = halls.load_session_state(session)
+    session_state = halls.load_session_state(session)
     if session.opened_at is not None:
-        end_without_quorum(by, session, hall, now)
+        end_without_quorum(by, session, session_state, now)
         return
     # It may have been held on paper, so nothing is claimed about its attendance.
-    _leave_rest(by, hall, now)
+    _leave_rest(by, session_state, now)
     session.ended_at = now
     journal.apply_transition(session, rules.SESSION, "adjourn", by=by, at=now)
     message = build_message(UNRECORDED, session=session.code)
@@ -306,11 +310,11 @@ def adjourn_forgotten(by: Actor, session: CouncilSession, now: datetime) -> None
 def adjourn_unrecalled(by: Actor, session: CouncilSession, now: datetime) -> None:
     """Adjourn an open session that did not regain its quorum within the recall period; run by the scheduler."""
     permit(by, "session.adjourn_unrecalled", session.place_id, session.path)
-    hall = halls.load_session_state(session)
+    session_state = halls.load_session_state(session)
     lost = session.quorum_lost_at
     waited = lost is not None and now - lost >= timedelta(minutes=session.recall_minutes)
-    require(session.state == "open" and waited and not hall.count().met, live_refusals.WITHIN_RECALL)
-    end_without_quorum(by, session, hall, now)
+    require(session.state == "open" and waited and not session_state.count().met, live_refusals.WITHIN_RECALL)
+    end_without_quorum(by, session, session_state, now)
 
 
 def end_without_quorum(by: Actor, session: CouncilSession, hall: SessionState, now: datetime) -> None:
@@ -347,19 +351,21 @@ def _tell_officers(session: CouncilSession, now: datetime) -> None:
     """Notify the sub-district's officers that they may convene a third session after two without quorum."""
     place = db.session.get_one(Place, session.place_id)
     officers = people.holders(session.path, now, ["officer"])
-    told = build_message(notifications.THIRD, place=place.name)
-    form = f"/c/{place.code}/sessions/new" + ("?committee=1" if session.committee_id else "")
-    inbox.send_notification((o.person_id for o in officers), told, form, now, at_once=True)
+    message = build_message(notifications.THIRD, place=place.name)
+    form_url = f"/c/{place.code}/sessions/new" + ("?committee=1" if session.committee_id else "")
+    inbox.send_notification((officer.person_id for officer in officers), message, form_url, now, at_once=True)
 
 
-def _leave_rest(by: Actor, hall: SessionState, now: datetime) -> None:
+def _leave_rest(by: Actor, session_state: SessionState, now: datetime) -> None:
     """Postpone every agenda item that is still waiting or open."""
-    _leave(by, hall, [item for item in hall.items if item.state in ("waiting", "open")], now)
+    _leave(
+        by, session_state, [item for item in session_state.items if item.state in ("waiting", "open")], now
+    )
 
 
-def _leave(by: Actor, hall: SessionState, items: Sequence[AgendaItem], now: datetime) -> None:
+def _leave(by: Actor, session_state: SessionState, items: Sequence[AgendaItem], now: datetime) -> None:
     """Postpone the agenda items and let their pending motions lapse."""
-    lapse(by, [motion for item in items for motion in hall.pending(item)], now)
+    lapse(by, [motion for item in items for motion in session_state.pending(item)], now)
     journal.move_each(items, rules.ITEM, "put_off", by=by, at=now)
 
 

@@ -131,8 +131,8 @@ class NameLot(Form):
 
     def when(self) -> datetime | None:
         """Return the entered time as an aware datetime in the local time zone, or None if it was left empty."""
-        given: datetime | None = self.due_at.data
-        return given.replace(tzinfo=ZONE) if given else None
+        due_at: datetime | None = self.due_at.data
+        return due_at.replace(tzinfo=ZONE) if due_at else None
 
 
 class Number(Form):

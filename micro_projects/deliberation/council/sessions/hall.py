@@ -94,26 +94,32 @@ class SessionState:
     @property
     def here(self) -> dict[int, Attendance]:
         """Attendance rows of the members present now, by person id."""
-        in_office = {m.person_id for m in self.members}
-        return {a.person_id: a for a in self.attendance if a.left_at is None and a.person_id in in_office}
+        in_office = {member.person_id for member in self.members}
+        return {
+            record.person_id: record
+            for record in self.attendance
+            if record.left_at is None and record.person_id in in_office
+        }
 
     @property
     def came(self) -> dict[int, Attendance]:
         """The latest attendance row of everyone who ever checked in, by person id."""
-        return {a.person_id: a for a in self.attendance}
+        return {record.person_id: record for record in self.attendance}
 
     @property
     def there(self) -> set[int]:
         """Person ids of attendees, excluding those who left before the session opened."""
         opened = self.session.opened_at
         return {
-            a.person_id for a in self.attendance if opened is None or a.left_at is None or a.left_at > opened
+            record.person_id
+            for record in self.attendance
+            if opened is None or record.left_at is None or record.left_at > opened
         }
 
     @property
     def names(self) -> dict[int, str]:
         """Display names of the current members, by person id."""
-        return {m.person_id: m.name for m in self.members}
+        return {member.person_id: member.name for member in self.members}
 
     @property
     def named(self) -> dict[int, str]:
@@ -124,31 +130,37 @@ class SessionState:
         """Return the person ids of members recused from an item; empty if `item` is None."""
         if item is None:
             return set()
-        return {r.person_id for r in self.recusals[item.id]} & {m.person_id for m in self.members}
+        return {recusal.person_id for recusal in self.recusals[item.id]} & {
+            member.person_id for member in self.members
+        }
 
     def aside(self, item: AgendaItem | None, motion: Motion | None = None) -> set[int]:
         """Return the person ids excluded from a vote: members recused from the item, and a recusal motion's target."""
-        aside = self.recused(item)
+        excluded = self.recused(item)
         if motion is not None and motion.target_id in self.names:
-            aside = aside | {motion.target_id}
-        return aside
+            excluded = excluded | {motion.target_id}
+        return excluded
 
     def count(self, item: AgendaItem | None = None, motion: Motion | None = None) -> Count:
         """Return the quorum count (present, total, needed) for the session, or for an agenda item or motion with
         its recused members left out.
         """
-        aside = self.aside(item, motion)
+        excluded = self.aside(item, motion)
         return rules.head_count(
-            len(self.here.keys() - aside),
-            len(self.members) - len(aside),
+            len(self.here.keys() - excluded),
+            len(self.members) - len(excluded),
             self.session.quorum_share,
             third=self.session.third,
         )
 
     def entitled(self, item: AgendaItem, motion: Motion | None = None) -> list[Member]:
         """Return the members present who may vote on an item, or on one of its motions."""
-        here, aside = self.here, self.aside(item, motion)
-        return [m for m in self.members if m.person_id in here and m.person_id not in aside]
+        present, excluded = self.here, self.aside(item, motion)
+        return [
+            member
+            for member in self.members
+            if member.person_id in present and member.person_id not in excluded
+        ]
 
     def voters(self, motion: Motion) -> list[Member]:
         """Return the members present who may vote on a motion."""
@@ -156,38 +168,38 @@ class SessionState:
 
     def voted(self, motion: Motion) -> set[int]:
         """Return the person ids of those who have voted on a motion, by name or secretly."""
-        return self.marks.get(motion.id, set()) | {v.person_id for v in self.votes.get(motion.id, ())}
+        return self.marks.get(motion.id, set()) | {vote.person_id for vote in self.votes.get(motion.id, ())}
 
     def turn(self, motion: Motion) -> Member | None:
         """Return the member to call next in a roll call, or None if all have answered or been called twice."""
-        voters = {m.person_id: m for m in self.voters(motion)}
+        voters = {member.person_id: member for member in self.voters(motion)}
         called = vote_rules.turn(list(voters), self.voted(motion), self.passes.get(motion.id, {}))
         return voters[called] if called is not None else None
 
     def item_of(self, motion: Motion) -> AgendaItem:
         """Return the agenda item that a motion belongs to."""
-        return next(i for i in self.items if i.id == motion.item_id)
+        return next(item for item in self.items if item.id == motion.item_id)
 
     def motions_on(self, item: AgendaItem) -> list[Motion]:
         """Return all of an item's motions in display order, with the deciding main motion or its parts last."""
         return sorted(
-            (m for m in self.motions if m.item_id == item.id),
-            key=lambda m: (
-                m.kind == "main" and m.state not in ("amended", "split", "withdrawn", "fallen"),
-                vote_rules.part_key(m.part) if m.kind == "main" else (),
-                m.number,
+            (motion for motion in self.motions if motion.item_id == item.id),
+            key=lambda motion: (
+                motion.kind == "main" and motion.state not in ("amended", "split", "withdrawn", "fallen"),
+                vote_rules.part_key(motion.part) if motion.kind == "main" else (),
+                motion.number,
             ),
         )
 
     @property
     def current(self) -> AgendaItem | None:
         """The open agenda item, or None."""
-        return next((i for i in self.items if i.state == "open"), None)
+        return next((item for item in self.items if item.state == "open"), None)
 
     @property
     def voting(self) -> Motion | None:
         """The motion whose vote is in progress, or None."""
-        return next((m for m in self.motions if m.state == "voting"), None)
+        return next((motion for motion in self.motions if motion.state == "voting"), None)
 
     def may_be_joined(self, item: AgendaItem) -> bool:
         """Return whether an item has a prescribed motion, no recusal and no request for a separate vote."""
@@ -211,18 +223,22 @@ class SessionState:
         """Return an item's undecided motions in voting order: recusals, procedural motions, amendments, main
         motions.
         """
-        waiting = [m for m in self.motions if m.item_id == item.id and m.state in PENDING]
-        return sorted(waiting, key=lambda m: (self.rank(m), m.number))
+        waiting = [motion for motion in self.motions if motion.item_id == item.id and motion.state in PENDING]
+        return sorted(waiting, key=lambda motion: (self.rank(motion), motion.number))
 
     def rank(self, motion: Motion) -> tuple[Any, ...]:
         """Return a motion's sort key in voting order; an amendment ranks just before the part it amends."""
-        part = next((m.part for m in self.motions if m.id == motion.amends_id), motion.part)
+        part = next((other.part for other in self.motions if other.id == motion.amends_id), motion.part)
         return vote_rules.rank(motion.kind, part)
 
     def before(self, motion: Motion) -> list[Motion]:
         """Return the pending motions that must be dealt with before `motion` can be put to the vote."""
         item = self.item_of(motion)
-        return [m for m in self.pending(item) if self.rank(m) < self.rank(motion) and not self.is_moot(m)]
+        return [
+            other
+            for other in self.pending(item)
+            if self.rank(other) < self.rank(motion) and not self.is_moot(other)
+        ]
 
     def is_moot(self, motion: Motion) -> bool:
         """Return whether this is a recusal motion whose target is already recused or no longer a member."""
@@ -239,16 +255,16 @@ class SessionState:
         now.
         """
         item = self.item_of(motion)
-        typed = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
-        if not typed or any(m.amends_id == motion.id for m in self.pending(item)):
+        is_free_motion = motion.kind == "main" and motion.state == "seconded" and item.purpose == rules.FREE
+        if not is_free_motion or any(other.amends_id == motion.id for other in self.pending(item)):
             return []
         text = typed_text(motion)
-        places = vote_rules.cuts(text)
-        return [(at, text[at:end].strip()) for at, end in pairwise([*places, len(text)])]
+        offsets = vote_rules.cuts(text)
+        return [(start, text[start:end].strip()) for start, end in pairwise([*offsets, len(text)])]
 
     def mains(self, item: AgendaItem) -> list[Motion]:
         """Return an item's pending main motions: one, or the parts of a divided one."""
-        return [m for m in self.pending(item) if m.kind == "main"]
+        return [motion for motion in self.pending(item) if motion.kind == "main"]
 
     def main_motion(self, item: AgendaItem) -> Motion | None:
         """Return the item's next pending main motion, or None."""
@@ -259,23 +275,25 @@ class SessionState:
 
         Outcomes are ``carry``, ``lose``, ``defer``, ``refer``, ``to_office`` and ``to_residents``.
         """
-        found = []
+        decisions = []
         for item in self.items:
             for motion in self.motions_on(item):
                 choice = choice_of(motion)
                 if choice is not None:
-                    found.append((item, motion, choice))
-        return found
+                    decisions.append((item, motion, choice))
+        return decisions
 
     def overtaken(self, item: AgendaItem) -> bool:
         """Return whether an item was postponed because its subject changed or ended while it was open."""
-        return any(m.state == "lapsed" and m.reason == rules.OVERTAKEN for m in self.motions_on(item))
+        return any(
+            motion.state == "lapsed" and motion.reason == rules.OVERTAKEN for motion in self.motions_on(item)
+        )
 
     @property
     def just_overtaken(self) -> AgendaItem | None:
         """The most recently ended item if it was postponed because its subject changed, otherwise None."""
-        over = [item for item in self.items if item.state in ("decided", "put_off")]
-        last = max(over, key=lambda item: (item.state_since, item.number), default=None)
+        ended = [item for item in self.items if item.state in ("decided", "put_off")]
+        last = max(ended, key=lambda item: (item.state_since, item.number), default=None)
         return last if last is not None and self.overtaken(last) else None
 
 
@@ -305,9 +323,9 @@ def load_session_state(session: CouncilSession) -> SessionState:
     items = db.session.scalars(*_items(session.id)).all()
     motions = db.session.scalars(*_motions(session.id)).all()
     members = member_queries.members_of(session)
-    names = {m.person_id: m.name for m in members}
+    names = {member.person_id: member.name for member in members}
     attendance = list(queries.attendance(session.id))
-    former = sorted({a.person_id for a in attendance} - names.keys())
+    former = sorted({record.person_id for record in attendance} - names.keys())
     return SessionState(
         session,
         members,
@@ -325,7 +343,7 @@ def as_called(session: CouncilSession, items: list[AgendaItem]) -> SessionState:
     but no attendance, motions or votes yet.
     """
     members = member_queries.members_of(session)
-    names = {m.person_id: m.name for m in members}
+    names = {member.person_id: member.name for member in members}
     return SessionState(session, members, [], items, _recusals(session.id, names), [], {})
 
 
@@ -343,10 +361,10 @@ def _motions(session_id: int) -> Select[Motion]:
 
 def _recusals(session_id: int, names: Mapping[int, str]) -> dict[int, list[Stood]]:
     """Return a session's recusals by agenda item id."""
-    found: dict[int, list[Stood]] = defaultdict(list)
+    by_item: dict[int, list[Stood]] = defaultdict(list)
     for item_id, person_id, name, source, reason in db.session.execute(*_stood(session_id)):
-        found[item_id].append(Stood(person_id, names.get(person_id, name), source, reason))
-    return found
+        by_item[item_id].append(Stood(person_id, names.get(person_id, name), source, reason))
+    return by_item
 
 
 @built_once
@@ -373,20 +391,20 @@ def _votes(
     marks: dict[int, set[int]] = defaultdict(set)
     passes: dict[int, dict[int, int]] = defaultdict(dict)
     excused: set[int] = set()
-    spoke: list[Spoke] = []
+    speeches: list[Spoke] = []
     rows = db.session.execute(*_cast_and_said(session_id))
-    for what, motion_id, person_id, name, choice, number, _place in rows:
-        if what == "vote":
+    for row_kind, motion_id, person_id, name, choice, number, _place in rows:
+        if row_kind == "vote":
             votes[motion_id].append(Vote(person_id, names.get(person_id, name), choice, number))
-        elif what == "mark":
+        elif row_kind == "mark":
             marks[motion_id].add(person_id)
-        elif what == "apology":
+        elif row_kind == "apology":
             excused.add(person_id)
-        elif what == "speech":
-            spoke.append(Spoke(motion_id, names.get(person_id, name), choice))
+        elif row_kind == "speech":
+            speeches.append(Spoke(motion_id, names.get(person_id, name), choice))
         else:
             passes[motion_id][person_id] = max(number, passes[motion_id].get(person_id, 0))
-    return votes, marks, passes, excused, spoke
+    return votes, marks, passes, excused, speeches
 
 
 @built_once
@@ -427,19 +445,19 @@ def _speeches(session_id: int) -> Select[Any]:
     )
 
 
-def _on_motions(table: Any, what: str, choice: Any, number: Any, place: Any) -> Select[Any]:
+def _on_motions(table: Any, row_kind: str, choice: Any, number: Any, position: Any) -> Select[Any]:
     """Build a query over `table` (votes, secret-vote marks or missed roll calls) with the common columns of the
-    union that loads a council session's voting data. `what` tags the rows, and `place` orders them.
+    union that loads a council session's voting data. `row_kind` tags the rows, and `position` orders them.
     """
     return (
         select(
-            literal(what).label("what"),
+            literal(row_kind).label("what"),
             table.motion_id.label("motion_id"),
             table.person_id.label("person_id"),
             Person.public_name.label("name"),
             choice.label("choice"),
             number.label("number"),
-            place.label("place"),
+            position.label("place"),
         )
         .join(Motion, Motion.id == table.motion_id)
         .join(Person, Person.id == table.person_id)

@@ -113,8 +113,8 @@ class CouncilSession(IsSubject, HasState, Base):
     @declared_attr
     def cancelled_reason_told(cls) -> Mapped[str]:
         """The cancellation reason for display, masked if it has been redacted from the public log."""
-        why = telling.redact_column(cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said")
-        return column_property(why, deferred=True)
+        reason = telling.redact_column(cls.cancelled_reason, cls.KIND, cls.id, "session.cancelled", "said")
+        return column_property(reason, deferred=True)
 
 
 class AgendaItem(HasState, Base):

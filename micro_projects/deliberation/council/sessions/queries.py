@@ -70,13 +70,19 @@ def chairs(by: Actor, session: CouncilSession) -> bool:
 
 def members(place_id: int, on: date) -> list[Member]:
     """Return a community's council members in office on a date, in seat order, with identical names disambiguated."""
-    once: dict[int, Member] = {}
+    by_person: dict[int, Member] = {}
     for row in db.session.execute(*statements.members(place_id, on)):
-        once.setdefault(row[0], Member(*row))
-    sitting = list(once.values())
-    marks = [f"第{m.number}席" if m.number else f"第{n}位" for n, m in enumerate(sitting, 1)]  # zh only
-    names = told_apart([m.name for m in sitting], marks)
-    return [m if m.name == name else m._replace(name=name) for m, name in zip(sitting, names, strict=True)]
+        by_person.setdefault(row[0], Member(*row))
+    sitting = list(by_person.values())
+    marks = [
+        f"第{member.number}席" if member.number else f"第{position}位"
+        for position, member in enumerate(sitting, 1)
+    ]  # zh only
+    names = told_apart([member.name for member in sitting], marks)
+    return [
+        member if member.name == name else member._replace(name=name)
+        for member, name in zip(sitting, names, strict=True)
+    ]
 
 
 def day_of(session: CouncilSession) -> date:
@@ -256,10 +262,10 @@ def decided_about_each(subject_ids: Sequence[int], purpose: str = "") -> dict[in
     )
     if purpose:
         query = query.where(AgendaItem.purpose == purpose)
-    found: dict[int | None, list[Motion]] = {}
-    for subject_id, one in db.session.execute(query.order_by(Motion.id.desc())):
-        found.setdefault(subject_id, []).append(one)
-    return found
+    by_subject: dict[int | None, list[Motion]] = {}
+    for subject_id, decided in db.session.execute(query.order_by(Motion.id.desc())):
+        by_subject.setdefault(subject_id, []).append(decided)
+    return by_subject
 
 
 def name(person_id: int | None) -> str:

@@ -64,7 +64,7 @@ def kept(*sentences: Sentence) -> list[dict[str, Any]]:
     """Serialise translatable messages as a paragraph of the minutes: a JSON-ready list of ``{"msgid", "facts"}``
     dicts.
     """
-    return [{"msgid": s.msgid, "facts": s.kept()} for s in sentences]
+    return [{"msgid": sentence.msgid, "facts": sentence.kept()} for sentence in sentences]
 
 
 def sentence_shown(sentence: Sentence) -> str:

@@ -30,21 +30,25 @@ def ask(by: Actor, session: CouncilSession, person_id: int, kind: str, now: date
     permit(by, "speech.ask", session.place_id, session.path)
     require(session.state == "open", refusals.NOT_OPEN)
     require(kind in speaking_rules.KINDS, refusals.WRONG_CHOICE)
-    hall = halls.load_session_state(session)
+    session_state = halls.load_session_state(session)
     require(by.id == person_id or chairs(by, session), live_refusals.NOT_YOUR_SPEECH)
-    require(person_id in hall.here, refusals.NOT_HERE)
-    item = hall.current
+    require(person_id in session_state.here, refusals.NOT_HERE)
+    item = session_state.current
     require(item is not None, live_refusals.NO_ITEM_TO_SPEAK_ON)
     assert item is not None
-    require(person_id not in hall.recused(item), live_refusals.RECUSED_SILENT)
-    require(hall.voting is None or kind == "point_of_order", live_refusals.NO_SPEECH_WHILE_VOTING)
+    require(person_id not in session_state.recused(item), live_refusals.RECUSED_SILENT)
+    require(session_state.voting is None or kind == "point_of_order", live_refusals.NO_SPEECH_WHILE_VOTING)
     speeches = speaking_queries.speeches(session.id)
-    asked = {(s.person_id, s.kind) for s in speeches if s.ended_at is None and s.withdrawn_at is None}
-    require((person_id, kind) not in asked, live_refusals.ALREADY_ASKED)
+    open_requests = {
+        (other.person_id, other.kind)
+        for other in speeches
+        if other.ended_at is None and other.withdrawn_at is None
+    }
+    require((person_id, kind) not in open_requests, live_refusals.ALREADY_ASKED)
     speech = Speech(
         session_id=session.id,
         item_id=item.id,
-        number=1 + max((s.number for s in speeches), default=0),
+        number=1 + max((other.number for other in speeches), default=0),
         person_id=person_id,
         kind=kind,
         asked_at=now,
@@ -86,11 +90,13 @@ def give(by: Actor, session: CouncilSession, speech: Speech, reason: str, now: d
     floor = speaking_queries.floor(session)
     interrupts = speech.kind == "point_of_order" and floor.now is not None and floor.now.kind == "speech"
     require(floor.now is None or interrupts, live_refusals.SOMEBODY_SPEAKS)
-    hall = halls.load_session_state(session)
-    require(hall.voting is None or speech.kind == "point_of_order", live_refusals.NO_SPEECH_WHILE_VOTING)
+    session_state = halls.load_session_state(session)
+    require(
+        session_state.voting is None or speech.kind == "point_of_order", live_refusals.NO_SPEECH_WHILE_VOTING
+    )
     first = floor.waiting[0]
     in_turn = first.number == speech.number
-    require(in_turn or reason, live_refusals.OUT_OF_ORDER, name=hall.names.get(first.person_id, ""))
+    require(in_turn or reason, live_refusals.OUT_OF_ORDER, name=session_state.names.get(first.person_id, ""))
     if floor.now is not None:
         floor.now.paused_at = now
         db.session.flush()

@@ -22,19 +22,19 @@ def lapse(by: Actor, hall: SessionState, floor: Floor, now: datetime) -> bool:
     current speech but leaves the queue intact.
     """
     item = hall.current
-    may = {m.person_id for m in hall.entitled(item)} if item is not None else set()
+    entitled_ids = {member.person_id for member in hall.entitled(item)} if item is not None else set()
 
-    def goes_on(speech: Speech) -> bool:
+    def may_continue(speech: Speech) -> bool:
         """Return whether the speech belongs to the current item and its speaker may still speak."""
-        return item is not None and speech.item_id == item.id and speech.person_id in may
+        return item is not None and speech.item_id == item.id and speech.person_id in entitled_ids
 
     changed = False
     for speaking in floor.given:
-        if not goes_on(speaking) or (hall.voting is not None and speaking.kind == "speech"):
+        if not may_continue(speaking) or (hall.voting is not None and speaking.kind == "speech"):
             end_speech(by, hall.session, speaking, now)
             changed = True
     for speech in floor.waiting:
-        if not goes_on(speech):
+        if not may_continue(speech):
             speech.withdrawn_at = now
             db.session.flush()
             journal.write_audit_entry(by, "speech.lapse", hall.session.ref, now, speech=speech.number)

@@ -30,35 +30,38 @@ class Floor:
     @property
     def now(self) -> Speech | None:
         """The speech or point of order in progress, or None."""
-        return next((s for s in self.given if s.paused_at is None), None)
+        return next((speech for speech in self.given if speech.paused_at is None), None)
 
     @property
     def paused(self) -> Speech | None:
         """The speech paused by a point of order, or None."""
-        return next((s for s in self.given if s.paused_at is not None), None)
+        return next((speech for speech in self.given if speech.paused_at is not None), None)
 
     @property
     def given(self) -> list[Speech]:
         """Speeches granted and not ended: at most one, plus a point of order that interrupts it."""
-        return [s for s in self.speeches if s.given_at is not None and s.ended_at is None]
+        return [speech for speech in self.speeches if speech.given_at is not None and speech.ended_at is None]
 
     held = given  # former name, kept for compatibility
 
     @property
     def waiting(self) -> list[Speech]:
         """The pending requests to speak, next speaker first."""
-        open_ = {s.number: s for s in waiting(self.speeches)}
-        here: Counter[int] = Counter()
+        by_number = {pending.number: pending for pending in waiting(self.speeches)}
+        seconds_spoken: Counter[int] = Counter()
         for speech in self.speeches:
             if speech.kind == "speech" and speech.seconds:
-                here[speech.person_id] += speech.seconds
-        asked = [Asked(s.number, s.person_id, s.kind, s.asked_at) for s in open_.values()]
-        return [open_[one.number] for one in in_order(asked, here, self.before)]
+                seconds_spoken[speech.person_id] += speech.seconds
+        requests = [
+            Asked(pending.number, pending.person_id, pending.kind, pending.asked_at)
+            for pending in by_number.values()
+        ]
+        return [by_number[request.number] for request in in_order(requests, seconds_spoken, self.before)]
 
 
 def waiting(speeches: Sequence[Speech]) -> list[Speech]:
     """Return the requests to speak that have been neither granted nor withdrawn."""
-    return [s for s in speeches if s.given_at is None and s.withdrawn_at is None]
+    return [speech for speech in speeches if speech.given_at is None and speech.withdrawn_at is None]
 
 
 def speeches(session_id: int) -> Sequence[Speech]:
@@ -74,8 +77,8 @@ def _speeches(session_id: int) -> Select[Speech]:
 
 def floor(session: CouncilSession) -> Floor:
     """Load a session's current speaker and speaking queue. Runs two queries, or one if nobody is waiting."""
-    all_ = speeches(session.id)
-    return Floor(all_, spoken_before(session) if waiting(all_) else {})
+    all_speeches = speeches(session.id)
+    return Floor(all_speeches, spoken_before(session) if waiting(all_speeches) else {})
 
 
 def spoken_before(session: CouncilSession) -> dict[int, int]:

@@ -29,14 +29,14 @@ def in_order(waiting: Iterable[Asked], here: Mapping[int, int], before: Mapping[
     (`here`), then in the cycle's other sessions (`before`), then by time of request.
     """
 
-    def turn(asked: Asked) -> tuple[bool, int, int, datetime, int]:
+    def sort_key(request: Asked) -> tuple[bool, int, int, datetime, int]:
         """Return the sort key of a request to speak: points of order, then least speaking so far, then earliest."""
-        if asked.kind == "point_of_order":
-            return (False, 0, 0, asked.asked_at, asked.number)
-        who = asked.person_id
-        return (True, here.get(who, 0), before.get(who, 0), asked.asked_at, asked.number)
+        if request.kind == "point_of_order":
+            return (False, 0, 0, request.asked_at, request.number)
+        person_id = request.person_id
+        return (True, here.get(person_id, 0), before.get(person_id, 0), request.asked_at, request.number)
 
-    return sorted(waiting, key=turn)
+    return sorted(waiting, key=sort_key)
 
 
 def seconds(given_at: datetime, ended_at: datetime, paused: int = 0) -> int:

@@ -27,12 +27,12 @@ from micro_projects.web.transactions import begin_write
 def ask_to_speak(code: str) -> Any:
     """Request the floor for the current member, or for the members the chair selected."""
     session = queries.session(code)
-    people, own = ticked_or_me(session)
+    people, for_self = ticked_or_me(session)
     kind = chosen("kind", speaking_rules.KINDS)
     with begin_write() as at:
         for person in people:
             speaking_actions.ask(get_actor(), session, person, kind, at)
-    return back(code, own)
+    return back(code, for_self)
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/give")
@@ -76,8 +76,10 @@ def rule_on_point(code: str, number: int) -> Any:
     """Submit the chair's ruling on a point of order."""
     session, form = queries.session(code), Ruling()
     speech = speaking_queries.speech(session.id, number)
-    said = (request.form.get("ruling", ""), form.reason.data or "")
-    return _by_chair(code, form, lambda at: speaking_actions.rule_on(get_actor(), session, speech, *said, at))
+    ruling_and_reason = (request.form.get("ruling", ""), form.reason.data or "")
+    return _by_chair(
+        code, form, lambda at: speaking_actions.rule_on(get_actor(), session, speech, *ruling_and_reason, at)
+    )
 
 
 @bp.post("/sessions/<code>/speeches/<int:number>/withdraw")
@@ -96,6 +98,8 @@ def _own(person_id: int) -> bool:
     return person_id == get_actor().id and request.form.get("from") != "chair"
 
 
-def _by_chair(code: str, form: Form, do: Callable[[datetime], object]) -> Any:
-    """Validate the form, run `do` in a write transaction and return to the chair's page."""
-    return handle_form(form, do, again(code, False, form), lambda _: back(code, False), within=begin_write)
+def _by_chair(code: str, form: Form, action: Callable[[datetime], object]) -> Any:
+    """Validate the form, run `action` in a write transaction and return to the chair's page."""
+    return handle_form(
+        form, action, again(code, False, form), lambda _: back(code, False), within=begin_write
+    )

@@ -99,7 +99,7 @@ def _say(
     proposal: Proposal,
     stance: str,
     parent_id: int | None,
-    words: str,
+    text: str,
     now: datetime,
     entry: RollEntry | None,
 ) -> Comment:
@@ -107,13 +107,15 @@ def _say(
     reached.
     """
     require(rules.may_comment(proposal.state), rules.NOT_DELIBERATING)
-    words = clean_contribution(words, own_rules.LONGEST)
-    speaker = speaker_of(by, proposal, entry)
-    pack = proposals.cycle_of(proposal).pack
-    conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, pack, speaker=speaker)
+    text = clean_contribution(text, own_rules.LONGEST)
+    author_id = speaker_of(by, proposal, entry)
+    ruleset = proposals.cycle_of(proposal).pack
+    conduct_actions.enforce_posting_limit(
+        by, proposal.place_id, proposal.path, now, ruleset, speaker=author_id
+    )
     row = Comment(
         proposal_id=proposal.id,
-        author_id=speaker,
+        author_id=author_id,
         parent_id=parent_id,
         version=proposal.version,
         stance=stance,
@@ -121,22 +123,22 @@ def _say(
     )
     db.session.add(row)
     db.session.flush()
-    _write(row, 1, words, False, now)
-    conduct_actions.register_contribution("comment", row.id, speaker, proposal.place_id, now)
+    _write(row, 1, text, False, now)
+    conduct_actions.register_contribution("comment", row.id, author_id, proposal.place_id, now)
     facts = {"comment": row.id} | ({"reply_to": parent_id} if parent_id is not None else {})
     journal.write_audit_entry(
-        by, "deliberation.comment", proposal.ref, now, on_behalf_of=other(by, speaker), **facts
+        by, "deliberation.comment", proposal.ref, now, on_behalf_of=other(by, author_id), **facts
     )
     return row
 
 
-def _write(comment: Comment, number: int, words: str, correction: bool, now: datetime) -> CommentText:
+def _write(comment: Comment, number: int, text: str, correction: bool, now: datetime) -> CommentText:
     """Store and return a numbered version of a comment's text."""
     row = CommentText(
         comment_id=comment.id,
         number=number,
         author_id=comment.author_id,
-        text=words,
+        text=text,
         correction=correction,
         at=now,
     )

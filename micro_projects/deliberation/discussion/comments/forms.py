@@ -27,8 +27,8 @@ class SayingForm(Form):
         _l("发言类型"),
         [Optional()],
         choices=[
-            *(SelectChoice(k, _l(comment_rules.STANCES[k])) for k in comment_rules.OFFERED),
-            *(SelectChoice(ASKING + k, _l(v)) for k, v in question_rules.ASKING.items()),
+            *(SelectChoice(code, _l(comment_rules.STANCES[code])) for code in comment_rules.OFFERED),
+            *(SelectChoice(ASKING + code, _l(label)) for code, label in question_rules.ASKING.items()),
         ],
         default="",
         validate_choice=False,  # the command validates; API clients may send retired choices
@@ -46,14 +46,16 @@ class SayingForm(Form):
 
     def drop_questions(self) -> None:
         """Offer only comments: questions bind staff to a deadline, and belong to deliberation."""
-        self.stance.choices = [SelectChoice(k, _l(comment_rules.STANCES[k])) for k in comment_rules.OFFERED]
+        self.stance.choices = [
+            SelectChoice(code, _l(comment_rules.STANCES[code])) for code in comment_rules.OFFERED
+        ]
         self.stance.description = ""
 
     @property
     def asks(self) -> str:
         """The role that the question is addressed to, or an empty string for a comment."""
-        said: str = self.stance.data or ""
-        return said.removeprefix(ASKING) if said.startswith(ASKING) else ""
+        stance: str = self.stance.data or ""
+        return stance.removeprefix(ASKING) if stance.startswith(ASKING) else ""
 
 
 class ReplyForm(Form):
@@ -81,7 +83,7 @@ class QuestionForm(Form):
     to_role = RadioField(
         _l("提问对象"),
         [require_choice()],
-        choices=[SelectChoice(k, _l(v)) for k, v in question_rules.ROLES_ASKED.items()],
+        choices=[SelectChoice(code, _l(label)) for code, label in question_rules.ROLES_ASKED.items()],
         default="worker",
     )
     question = TextAreaField(_l("您的问题"), [required(_l("请写一两句话。")), at_most(comment_rules.LONGEST)])

@@ -47,7 +47,10 @@ class Spoken:
     @property
     def edited(self) -> CommentText | None:
         """The last edit made within the first ten minutes, or None."""
-        return next((t for t in reversed(self.texts) if t.number > 1 and not t.correction), None)
+        return next(
+            (edition for edition in reversed(self.texts) if edition.number > 1 and not edition.correction),
+            None,
+        )
 
     @property
     def corrections(self) -> list[tuple[CommentText, CommentText]]:
@@ -66,20 +69,20 @@ def threads(
     `before` is a cursor id, or 0 for the first page. `viewer` is a person id, who may see their own hidden
     comments.
     """
-    query, given = _threads(proposal_id, limit)
+    query, parameters = _threads(proposal_id, limit)
     if stance is not None:
         query = query.where(Comment.stance == stance)
     if before:
         query = query.where(Comment.id < before)
-    rows = [(r[0], r[1], r[2]) for r in db.session.execute(query, given)]
+    rows = [(result[0], result[1], result[2]) for result in db.session.execute(query, parameters)]
     return _with_replies(rows, _first_replies([row[0].id for row in rows]), viewer)
 
 
 @built_once
 def _threads(proposal_id: int, limit: int) -> Select[Comment, str, int]:
     """Build the query for a proposal's newest top-level comments, with author names and reply counts."""
-    answered = get_alias(Comment, "answered")
-    count = select(func.count()).where(answered.parent_id == Comment.id).correlate(Comment).scalar_subquery()
+    reply = get_alias(Comment, "answered")
+    count = select(func.count()).where(reply.parent_id == Comment.id).correlate(Comment).scalar_subquery()
     return (
         select(Comment, Person.public_name, count)
         .join(Person, Person.id == Comment.author_id)
@@ -105,13 +108,13 @@ def thread(comment: Comment, after: int, limit: int, viewer: int | None) -> Spok
         .where(Comment.parent_id == comment.id, Comment.id > after)
         .order_by(Comment.id)
     )
-    replies = [(r[0], r[1]) for r in db.session.execute(query.limit(limit))]
+    replies = [(row[0], row[1]) for row in db.session.execute(query.limit(limit))]
     return _with_replies([(comment, name, len(replies))], replies, viewer)[0]
 
 
 def _first_replies(ids: Sequence[int]) -> list[tuple[Comment, str]]:
     """Return the first `REPLIES_SHOWN` replies to each comment, with their authors' names."""
-    return [(r[0], r[1]) for r in db.session.execute(*_first_replies_query(ids))]
+    return [(row[0], row[1]) for row in db.session.execute(*_first_replies_query(ids))]
 
 
 @built_once
@@ -133,22 +136,27 @@ def _with_replies(
 ) -> list[Spoken]:
     """Assemble comments and replies into `Spoken` threads. Hidden text is included only if `viewer` wrote it."""
     ids = [root[0].id for root in roots] + [reply[0].id for reply in replies]
-    standing = conduct.load_moderation_status({"comment": ids})
-    texts: dict[int, list[CommentText]] = {one: [] for one in ids}
+    statuses = conduct.load_moderation_status({"comment": ids})
+    texts: dict[int, list[CommentText]] = {comment_id: [] for comment_id in ids}
     for text in db.session.scalars(*_texts_of(ids)):
         texts[text.comment_id].append(text)
 
-    def spoken(comment: Comment, name: str, more: int = 0, under: tuple[Spoken, ...] = ()) -> Spoken:
+    def build_displayed(
+        comment: Comment, name: str, reply_count: int = 0, children: tuple[Spoken, ...] = ()
+    ) -> Spoken:
         """Build a comment's display record. The text of a hidden comment is included only for its author."""
-        stands = standing[("comment", comment.id)]
-        shown = stands.hidden is None or viewer == comment.author_id
-        words = tuple(texts[comment.id]) if shown else ()
-        return Spoken(comment, name, words, stands.token, stands.hidden, more, under)
+        status = statuses[("comment", comment.id)]
+        is_visible = status.hidden is None or viewer == comment.author_id
+        visible_texts = tuple(texts[comment.id]) if is_visible else ()
+        return Spoken(comment, name, visible_texts, status.token, status.hidden, reply_count, children)
 
-    below: dict[int, list[Spoken]] = {}
+    replies_by_parent: dict[int, list[Spoken]] = {}
     for comment, name in replies:
-        below.setdefault(comment.parent_id or 0, []).append(spoken(comment, name))
-    return [spoken(c, name, more, tuple(below.get(c.id, ()))) for c, name, more in roots]
+        replies_by_parent.setdefault(comment.parent_id or 0, []).append(build_displayed(comment, name))
+    return [
+        build_displayed(root_comment, name, reply_count, tuple(replies_by_parent.get(root_comment.id, ())))
+        for root_comment, name, reply_count in roots
+    ]
 
 
 def by_token(token: str, proposal_id: int) -> Comment:
@@ -169,8 +177,8 @@ def editions(comment_id: int, since: int) -> list[str]:
     """Return a comment's texts from edition `since` on, plus earlier ones shown struck through beside a correction."""
     query = select(CommentText).where(CommentText.comment_id == comment_id).order_by(CommentText.number)
     texts = db.session.scalars(query).all()
-    struck = {one.number - 1 for one in texts if one.correction}
-    return [one.text for one in texts if one.number >= since or one.number in struck]
+    struck = {edition.number - 1 for edition in texts if edition.correction}
+    return [edition.text for edition in texts if edition.number >= since or edition.number in struck]
 
 
 def is_hidden(comment_id: int) -> bool:
@@ -192,12 +200,12 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
         comment.id: ContributionText(
             comment.author_id,
             text.text,
-            f"/proposals/{at.code}/discussion",
-            at.place_id,
-            at.path,
+            f"/proposals/{subject.code}/discussion",
+            subject.place_id,
+            subject.path,
             text.number,
         )
-        for comment, text, at in db.session.execute(query)
+        for comment, text, subject in db.session.execute(query)
     }
 
 
@@ -216,43 +224,45 @@ def arguments(ids: Sequence[int]) -> dict[int, dict[str, int]]:
 
     Hidden contributions are counted only under ``hidden``. Runs two queries.
     """
-    counts: dict[int, dict[str, int]] = {one: {} for one in ids}
-    gone = Comment.id.in_(conduct.hidden_ids("comment"))
+    counts: dict[int, dict[str, int]] = {id_: {} for id_ in ids}
+    is_hidden_post = Comment.id.in_(conduct.hidden_ids("comment"))
     is_reply = Comment.parent_id.is_not(None)
-    query = select(Comment.proposal_id, Comment.stance, is_reply, gone, func.count())
+    query = select(Comment.proposal_id, Comment.stance, is_reply, is_hidden_post, func.count())
     query = query.where(Comment.proposal_id.in_(ids))
-    rows = db.session.execute(query.group_by(Comment.proposal_id, Comment.stance, is_reply, gone))
-    for proposal_id, stance, reply, hidden, n in rows:
+    rows = db.session.execute(query.group_by(Comment.proposal_id, Comment.stance, is_reply, is_hidden_post))
+    for proposal_id, stance, reply, hidden, count in rows:
         key = "hidden" if hidden else "replies" if reply else stance or "none"
-        counts[proposal_id][key] = counts[proposal_id].get(key, 0) + n
-    for proposal_id, asked in _questions(ids).items():
-        gone_in_all = asked.pop("hidden", 0) + counts[proposal_id].get("hidden", 0)
-        counts[proposal_id] |= asked | ({"hidden": gone_in_all} if gone_in_all else {})
+        counts[proposal_id][key] = counts[proposal_id].get(key, 0) + count
+    for proposal_id, question_counts in _questions(ids).items():
+        hidden_total = question_counts.pop("hidden", 0) + counts[proposal_id].get("hidden", 0)
+        counts[proposal_id] |= question_counts | ({"hidden": hidden_total} if hidden_total else {})
     return counts
 
 
 def _questions(ids: Sequence[int]) -> dict[int, dict[str, int]]:
     """Count each proposal's visible, unanswered and hidden questions, by proposal id."""
-    gone = Question.id.in_(conduct.hidden_ids("question"))
+    is_hidden_post = Question.id.in_(conduct.hidden_ids("question"))
     query = (
-        select(Question.proposal_id, gone, func.count(), func.count(Answer.question_id))
+        select(Question.proposal_id, is_hidden_post, func.count(), func.count(Answer.question_id))
         .outerjoin(Answer, Answer.question_id == Question.id)
         .where(Question.proposal_id.in_(ids))
-        .group_by(Question.proposal_id, gone)
+        .group_by(Question.proposal_id, is_hidden_post)
     )
     counts: dict[int, dict[str, int]] = {}
-    for proposal_id, hidden, n, answered in db.session.execute(query):
-        of = counts.setdefault(proposal_id, {})
-        of |= {"hidden": n} if hidden else {"questions": n, "unanswered": n - answered}
+    for proposal_id, hidden, count, answered in db.session.execute(query):
+        proposal_counts = counts.setdefault(proposal_id, {})
+        proposal_counts |= (
+            {"hidden": count} if hidden else {"questions": count, "unanswered": count - answered}
+        )
     return counts
 
 
 def shown(ids: Sequence[int], most: int) -> Mapping[int, list[tuple[str, str]]]:
     """Return (stance, current text) of each proposal's latest `most` visible comments with a stance, oldest first."""
-    kept: dict[int, list[tuple[str, str]]] = {one: [] for one in ids}
+    by_proposal: dict[int, list[tuple[str, str]]] = {id_: [] for id_ in ids}
     for proposal_id, stance, text in db.session.execute(*_select_shown(ids, most)):
-        kept[proposal_id].append((stance, text))
-    return kept
+        by_proposal[proposal_id].append((stance, text))
+    return by_proposal
 
 
 @built_once

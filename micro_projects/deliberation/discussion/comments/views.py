@@ -70,20 +70,20 @@ def say(code: str, form: SayingForm) -> Any:
     """
     proposal = proposals.by_code(code)
 
-    def do(at: datetime) -> None:
+    def post_contribution(at: datetime) -> None:
         """Post the form as a question if it has an addressee, otherwise as a comment."""
-        more: Any = {
+        options: Any = {
             "entry": resident(form.resident.data, proposal.place_id),
             "photo": form.photo.prepared,
         }
         if form.asks:
-            asking.ask(get_actor(), proposal, form.asks, form.text.data, at, **more)
+            asking.ask(get_actor(), proposal, form.asks, form.text.data, at, **options)
         else:
-            actions.comment(get_actor(), proposal, form.stance.data or "", form.text.data, at, **more)
+            actions.comment(get_actor(), proposal, form.stance.data or "", form.text.data, at, **options)
 
     return handle_form(
         form,
-        do,
+        post_contribution,
         lambda refused: discussion_page(code, form, format_refusal_lines(refused)),
         lambda _done: f"{address(code)}#{('questions' if form.asks else 'comments')}",
         within=begin_create,
@@ -97,63 +97,75 @@ def resident(typed: str | None, place_id: int) -> Any:
 
 def discussion_page(code: str, form: SayingForm, extra: Any = ()) -> str:
     """Render a proposal's discussion page with `form` and its error messages `extra`."""
-    actor, sheet = get_actor_or_none(), _open_sheet(code)
-    p, viewer = sheet.proposal, actor.person_id if actor else None
-    if not rules.may_speak(p.state):
+    actor, proposal_page = get_actor_or_none(), _open_sheet(code)
+    proposal, viewer = proposal_page.proposal, actor.person_id if actor else None
+    if not rules.may_speak(proposal.state):
         form.drop_questions()
-    chosen = request.args.get("stance", "")
-    stance = "" if chosen == NO_STANCE else chosen if chosen in own_rules.STANCES and chosen else None
-    rows = queries.threads(p.id, paging.after_id(), paging.SIZE + 1, viewer, stance)
-    read = question_queries.of_proposal(p.id, viewer, question_queries.MOST + 1)
-    asked = read[: question_queries.MOST]
+    stance_filter = request.args.get("stance", "")
+    stance = (
+        ""
+        if stance_filter == NO_STANCE
+        else stance_filter
+        if stance_filter in own_rules.STANCES and stance_filter
+        else None
+    )
+    rows = queries.threads(proposal.id, paging.after_id(), paging.SIZE + 1, viewer, stance)
+    loaded = question_queries.of_proposal(proposal.id, viewer, question_queries.MOST + 1)
+    questions = loaded[: question_queries.MOST]
     return render_template(
         "deliberation/discussion/comments/discussion.html",
-        **_around(sheet, actor, rows, [row.question.id for row in asked]),
+        **_around(proposal_page, actor, rows, [row.question.id for row in questions]),
         comments=paging.page(rows, lambda row: row.comment.id),
-        questions=asked,
-        more_questions=len(read) > len(asked),
-        may_answer={r for r in question_rules.ROLES_ASKED if actor and may_answer(actor, r, p)},
+        questions=questions,
+        more_questions=len(loaded) > len(questions),
+        may_answer={
+            role for role in question_rules.ROLES_ASKED if actor and may_answer(actor, role, proposal)
+        },
         form=form,
         extra=list(extra),
-        chosen=chosen if stance is not None else "",
-        parts=_parts(code, chosen if stance is not None else ""),
+        chosen=stance_filter if stance is not None else "",
+        parts=_parts(code, stance_filter if stance is not None else ""),
         roles=question_rules.ROLES_ASKED,
     )
 
 
 def _parts(code: str, chosen: str) -> list[tuple[str, str, bool]]:
     """Return the stance filter tabs as (label, URL, is selected)."""
-    named = [("", _("全部")), *((key or NO_STANCE, _(own_rules.STANCES[key])) for key in own_rules.OFFERED)]
+    labels = [("", _("全部")), *((key or NO_STANCE, _(own_rules.STANCES[key])) for key in own_rules.OFFERED)]
     return [
-        (word, f"{url_for('deliberation.discussion', code=code, stance=key or None)}#comments", key == chosen)
-        for key, word in named
+        (
+            label,
+            f"{url_for('deliberation.discussion', code=code, stance=key or None)}#comments",
+            key == chosen,
+        )
+        for key, label in labels
     ]
 
 
 def _open_sheet(code: str) -> ProposalPage:
     """Load a proposal's page data; raises `Refused` if the proposal has not been given a number yet."""
-    sheet = proposal_pages.load_proposal_page(code)
-    require(sheet.proposal.is_public, proposal_rules.NO_PROPOSAL)
-    return sheet
+    proposal_page = proposal_pages.load_proposal_page(code)
+    require(proposal_page.proposal.is_public, proposal_rules.NO_PROPOSAL)
+    return proposal_page
 
 
 def _around(
-    sheet: ProposalPage, actor: Actor | None, rows: Sequence[Spoken], asked: Sequence[int]
+    proposal_page: ProposalPage, actor: Actor | None, rows: Sequence[Spoken], question_ids: Sequence[int]
 ) -> dict[str, Any]:
     """Return the template variables shared by the discussion and thread pages."""
-    p = sheet.proposal
-    mine = [row.comment.id for row in rows if actor and row.comment.author_id == actor.person_id]
-    every = [one.comment.id for row in rows for one in (row, *row.replies)]
+    proposal = proposal_page.proposal
+    own_ids = [row.comment.id for row in rows if actor and row.comment.author_id == actor.person_id]
+    comment_ids = [post.comment.id for row in rows for post in (row, *row.replies)]
     return {
-        "photos": photos.beside(every, asked),
-        "on_card": discussion_hooks.find_comments_on_card(mine) if mine else set(),
+        "photos": photos.beside(comment_ids, question_ids),
+        "on_card": discussion_hooks.find_comments_on_card(own_ids) if own_ids else set(),
         "card_line": own_rules.CARD_LINE,
-        "sheet": sheet,
-        "p": p,
-        "speaking": rules.may_speak(p.state),
-        "commenting": rules.may_comment(p.state),
-        "listed": actor is not None and actor.roll_entry(p.place_id) is not None,
-        "worker": actor is not None and is_worker(actor, p.path),
+        "sheet": proposal_page,
+        "p": proposal,
+        "speaking": rules.may_speak(proposal.state),
+        "commenting": rules.may_comment(proposal.state),
+        "listed": actor is not None and actor.roll_entry(proposal.place_id) is not None,
+        "worker": actor is not None and is_worker(actor, proposal.path),
         "viewer": actor.person_id if actor else None,
         "at": now(),
         "stances": own_rules.STANCES,
@@ -178,7 +190,7 @@ def reply(code: str, token: str) -> Any:
     """Post a reply to a comment."""
     form, proposal = ReplyForm(), proposals.by_code(code)
 
-    def do(at: datetime) -> None:
+    def post_reply(at: datetime) -> None:
         """Post the submitted reply to the comment."""
         entry = resident(form.resident.data, proposal.place_id)
         parent = queries.by_token(token, proposal.id)
@@ -186,7 +198,7 @@ def reply(code: str, token: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        post_reply,
         lambda refused: _thread_page(code, token, form, format_refusal_lines(refused)),
         url_for("deliberation.thread", code=code, token=token),
         within=begin_create,
@@ -195,16 +207,16 @@ def reply(code: str, token: str) -> Any:
 
 def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any:
     """Render a top-level comment with one page of its replies and the reply form."""
-    actor, sheet = get_actor_or_none(), _open_sheet(code)
-    comment = queries.by_token(token, sheet.proposal.id)
+    actor, proposal_page = get_actor_or_none(), _open_sheet(code)
+    comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.parent_id is None, own_rules.NO_COMMENT)
     viewer = actor.person_id if actor else None
-    spoken = queries.thread(comment, paging.after_id(), paging.SIZE + 1, viewer)
+    displayed = queries.thread(comment, paging.after_id(), paging.SIZE + 1, viewer)
     return render_template(
         "deliberation/discussion/comments/thread.html",
-        **_around(sheet, actor, [spoken], []),
-        row=spoken,
-        replies=paging.page(spoken.replies, lambda one: one.comment.id),
+        **_around(proposal_page, actor, [displayed], []),
+        row=displayed,
+        replies=paging.page(displayed.replies, lambda row: row.comment.id),
         form=form,
         extra=list(extra),
     )
@@ -214,47 +226,49 @@ def _thread_page(code: str, token: str, form: ReplyForm, extra: Any = ()) -> Any
 @allow("deliberation.revise")
 def revise(code: str, token: str) -> Any:
     """Show the form for editing the current user's own comment."""
-    sheet = _open_sheet(code)
-    comment = queries.by_token(token, sheet.proposal.id)
+    proposal_page = _open_sheet(code)
+    comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
     form = RevisionForm(formdata=None, data={"text": queries.newest_text(comment.id).text})
-    return _revise_page(sheet, comment, token, form)
+    return _revise_page(proposal_page, comment, token, form)
 
 
 @bp.post("/proposals/<code>/discussion/<token>/revise")
 @allow("deliberation.revise")
 def revise_post(code: str, token: str) -> Any:
     """Save a change to the current user's comment: an edit within ten minutes, otherwise a correction."""
-    form, sheet = RevisionForm(), _open_sheet(code)
-    comment = queries.by_token(token, sheet.proposal.id)
+    form, proposal_page = RevisionForm(), _open_sheet(code)
+    comment = queries.by_token(token, proposal_page.proposal.id)
     require(comment.author_id == get_actor().person_id, own_rules.NOT_OWN)
 
-    def do(at: datetime) -> None:
+    def save_revision(at: datetime) -> None:
         """Save the edited text of the comment."""
         correcting = request.form.get("correcting") == "yes"
-        actions.revise(get_actor(), sheet.proposal, comment, form.text.data, at, correcting=correcting)
+        actions.revise(
+            get_actor(), proposal_page.proposal, comment, form.text.data, at, correcting=correcting
+        )
 
     return handle_form(
         form,
-        do,
-        lambda refused: _revise_page(sheet, comment, token, form, format_refusal_lines(refused)),
+        save_revision,
+        lambda refused: _revise_page(proposal_page, comment, token, form, format_refusal_lines(refused)),
         address(code),
         within=begin_write,
     )
 
 
 def _revise_page(
-    sheet: ProposalPage, comment: Comment, token: str, form: RevisionForm, extra: Any = ()
+    proposal_page: ProposalPage, comment: Comment, token: str, form: RevisionForm, extra: Any = ()
 ) -> str:
     """Render the form for editing a comment."""
     return render_template(
         "deliberation/discussion/comments/revise.html",
-        sheet=sheet,
-        p=sheet.proposal,
+        sheet=proposal_page,
+        p=proposal_page.proposal,
         comment=comment,
         token=token,
         form=form,
-        open=rules.may_comment(sheet.proposal.state),
+        open=rules.may_comment(proposal_page.proposal.state),
         correcting=own_rules.is_correction(comment.at, now()),
         until=own_rules.edited_until(comment.at),
         extra=list(extra),

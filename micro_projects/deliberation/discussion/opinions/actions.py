@@ -115,11 +115,11 @@ def commission_quotation(
     require(now >= until, rules.OPINION_NOT_DUE, until=until)
     require(clean_line(who), opinion_rules.NAME_NEEDED)
     _require_items(items)
-    given = Given("price", explanation=words, capacity="quoted", given_by=who, items=items)
-    row = _write(by, proposal, given, now)
+    opinion_input = Given("price", explanation=words, capacity="quoted", given_by=who, items=items)
+    row = _write(by, proposal, opinion_input, now)
     journal.write_audit_entry(by, "deliberation.quotation", proposal.ref, now, version=proposal.version)
-    named = {**_named(row, proposal), "who": row.given_by}
-    _disclose(row, proposal, Sentence(QUOTED, named), now)
+    message_facts = {**_named(row, proposal), "who": row.given_by}
+    _disclose(row, proposal, Sentence(QUOTED, message_facts), now)
     _apply_limit(by, proposal, now)
     return row
 
@@ -135,9 +135,9 @@ def note_overdue(by: Actor, proposal: Proposal, what: str, until: datetime, now:
         by, "deliberation.overdue", proposal.ref, now, step=what, until=until.isoformat()
     )
     roles = ("officer", "moderator") if what == "opinion" else ("officer",)
-    told = [h.person_id for h in people.holders(proposal.path, now, roles)]
-    letter = notifications.OPINION_LATE if what == "opinion" else notifications.LEGALITY_LATE
-    notifications.send([proposal.author_id, *told], letter, proposal, now)
+    recipients = [holder.person_id for holder in people.holders(proposal.path, now, roles)]
+    msgid = notifications.OPINION_LATE if what == "opinion" else notifications.LEGALITY_LATE
+    notifications.send([proposal.author_id, *recipients], msgid, proposal, now)
     disclose_about(
         proposal,
         "proposal.overdue",
@@ -169,30 +169,32 @@ def _apply_limit(by: Actor, proposal: Proposal, now: datetime) -> None:
 
 def _require_items(items: Sequence[Item]) -> None:
     """Raise `Refused` unless there are 1 to `MOST_ITEMS` line items with a positive total."""
-    fits = 0 < len(items) <= opinion_rules.MOST_ITEMS
-    require(fits and opinion_rules.total(items).fen > 0, opinion_rules.ITEMS_NEEDED)
+    is_valid_count = 0 < len(items) <= opinion_rules.MOST_ITEMS
+    require(is_valid_count and opinion_rules.total(items).fen > 0, opinion_rules.ITEMS_NEEDED)
 
 
-def _write(by: Actor, proposal: Proposal, given: Given, now: datetime) -> Opinion:
+def _write(by: Actor, proposal: Proposal, opinion_input: Given, now: datetime) -> Opinion:
     """Store and return a professional opinion with its line items and files, and notify the proposal's author."""
     row = Opinion(
         proposal_id=proposal.id,
         version=proposal.version,
-        kind=given.kind,
+        kind=opinion_input.kind,
         by_id=by.id,
         at=now,
-        favourable=given.favourable,
-        capacity=given.capacity,
-        given_by="" if given.capacity == "officer" else clean_line(given.given_by)[:80],
-        price=opinion_rules.total(given.items) if given.kind == "price" else None,
-        explanation=clean_paragraphs(given.explanation)[: rules.LONGEST_ANSWER],
+        favourable=opinion_input.favourable,
+        capacity=opinion_input.capacity,
+        given_by="" if opinion_input.capacity == "officer" else clean_line(opinion_input.given_by)[:80],
+        price=opinion_rules.total(opinion_input.items) if opinion_input.kind == "price" else None,
+        explanation=clean_paragraphs(opinion_input.explanation)[: rules.LONGEST_ANSWER],
     )
     db.session.add(row)
     db.session.flush()
-    if given.kind == "price":
-        db.session.add_all(_item(row, number, item) for number, item in enumerate(given.items, start=1))
-    kept = given.file_ids[: opinion_rules.MOST_FILES]
-    db.session.add_all(OpinionFile(opinion_id=row.id, file_id=file) for file in kept)
+    if opinion_input.kind == "price":
+        db.session.add_all(
+            _item(row, number, item) for number, item in enumerate(opinion_input.items, start=1)
+        )
+    file_ids = opinion_input.file_ids[: opinion_rules.MOST_FILES]
+    db.session.add_all(OpinionFile(opinion_id=row.id, file_id=file) for file in file_ids)
     db.session.flush()
     if proposal.state != "screened_in":  # opinions given with the screening are announced with it
         notifications.send([proposal.author_id], notifications.OPINION, proposal, now)
@@ -214,8 +216,12 @@ def _item(row: Opinion, number: int, item: Item) -> OpinionItem:
 
 def _named(row: Opinion, proposal: Proposal) -> dict[str, object]:
     """Return the message parameters for an opinion: the proposal's code, title and version, and any price."""
-    named: dict[str, object] = {"code": proposal.code, "title": proposal.title, "version": row.version}
-    return named | ({"price": row.price} if row.price is not None else {})
+    message_facts: dict[str, object] = {
+        "code": proposal.code,
+        "title": proposal.title,
+        "version": row.version,
+    }
+    return message_facts | ({"price": row.price} if row.price is not None else {})
 
 
 def _disclose(row: Opinion, proposal: Proposal, sentence: Sentence, now: datetime) -> None:
@@ -243,13 +249,13 @@ def facts(row: Opinion, items: Sequence[OpinionItem], kept: Sequence[File]) -> d
         "price": row.price.fen if row.price is not None else None,
         "items": [
             {
-                "priced": i.item,
-                "measured_in": i.unit,
-                "quantity": opinion_rules.quantity(i.quantity),
-                "unit_price": i.unit_price.fen,
-                "amount": i.amount.fen,
+                "priced": item.item,
+                "measured_in": item.unit,
+                "quantity": opinion_rules.quantity(item.quantity),
+                "unit_price": item.unit_price.fen,
+                "amount": item.amount.fen,
             }
-            for i in items
+            for item in items
         ],
         "explanation": mark_user_text(row.explanation_told),
         "documents": [file.sha256.hex() for file in kept],

@@ -50,20 +50,20 @@ class ItemsField(RowsField):
         """Parse the entered lines into `items`, raising `StopValidation` for the first invalid one."""
         if not (self.data or "").strip():
             return
-        said = import_feedback.read_column_choices(PRICES)
+        choices = import_feedback.read_column_choices(PRICES)
         try:
-            found = read_prices(pasted(self.data), said)
+            parsed = read_prices(pasted(self.data), choices)
         except Refused as refused:
-            self.asked = import_feedback.build_column_questions(PRICES, refused, said)
+            self.asked = import_feedback.build_column_questions(PRICES, refused, choices)
             raise StopValidation(format_refusal(refused)) from refused
-        guessed = any(column.guessed for layout in found.layouts for column in layout.columns)
-        if said or guessed:
-            self.asked = import_feedback.build_column_questions(PRICES, found, said)
+        guessed = any(column.guessed for layout in parsed.layouts for column in layout.columns)
+        if choices or guessed:
+            self.asked = import_feedback.build_column_questions(PRICES, parsed, choices)
         if guessed:  # this form has no preview in which to check a guess
-            raise StopValidation(import_feedback.note(found.notes[0]))
-        self.items = [row.cells["row"] for row in found.rows]
-        if found.faults:
-            raise StopValidation(import_feedback.fault(found.faults[0]))
+            raise StopValidation(import_feedback.note(parsed.notes[0]))
+        self.items = [row.cells["row"] for row in parsed.rows]
+        if parsed.faults:
+            raise StopValidation(import_feedback.fault(parsed.faults[0]))
 
 
 class GivenForm(Form):
@@ -72,7 +72,7 @@ class GivenForm(Form):
     capacity = RadioField(
         _l("意见出具人"),
         [require_choice()],
-        choices=[SelectChoice(k, _l(opinion_rules.CAPACITIES[k])) for k in opinion_rules.RECORDED],
+        choices=[SelectChoice(code, _l(opinion_rules.CAPACITIES[code])) for code in opinion_rules.RECORDED],
         default="officer",
     )
     given_by = StringField(
@@ -84,8 +84,8 @@ class GivenForm(Form):
 
     def validate_given_by(self, field: StringField) -> None:
         """Reject another person's name when the opinion is marked as the officer's own."""
-        own = adds_nothing(field.data, get_actor().name, "本人", "专员本人", "街道专员")  # zh only
-        if self.capacity.data == "officer" and not own:
+        is_own_name = adds_nothing(field.data, get_actor().name, "本人", "专员本人", "街道专员")  # zh only
+        if self.capacity.data == "officer" and not is_own_name:
             raise StopValidation(
                 _l("写了别人的姓名或单位，请在上面选是谁给的意见；专员本人给的，请清空这一栏。")
             )

@@ -49,35 +49,39 @@ class Item:
 
 def _short(value: Value, _: ColumnFormat) -> str:
     """Parse a cell as one short line of text; raises `CellError` if it is empty or too long."""
-    typed = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value))
-    if not 0 < len(typed) <= LONGEST:
+    cell_text = text.clean_line(kinds.compact(value) if isinstance(value, float) else str(value))
+    if not 0 < len(cell_text) <= LONGEST:
         raise CellError(TOO_LONG)
-    return typed
+    return cell_text
 
 
 def _quantity(value: Value, _: ColumnFormat) -> int:
     """Parse a cell as a positive quantity in thousandths; raises `CellError` if it is invalid."""
-    typed = kinds.compact(value)
-    plain = typed.replace(",", "") if re.fullmatch(r"[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?", typed) else typed
+    cell_text = kinds.compact(value)
+    plain = (
+        cell_text.replace(",", "")
+        if re.fullmatch(r"[0-9]{1,3}(,[0-9]{3})+(\.[0-9]+)?", cell_text)
+        else cell_text
+    )
     exact = Decimal(plain) * 1000 if re.fullmatch(r"[0-9]{1,9}(\.[0-9]{1,12})?", plain) else Decimal(0)
     if exact != exact.to_integral_value() or not 0 < exact <= 10**9:
-        raise CellError(NOT_QUANTITY, typed)
+        raise CellError(NOT_QUANTITY, cell_text)
     return int(exact)
 
 
-def _price(value: Value, written: ColumnFormat) -> Money:
+def _price(value: Value, column_format: ColumnFormat) -> Money:
     """Parse a cell as a unit price, ignoring a "/unit" suffix; raises `CellError` if it is invalid."""
-    typed = kinds.compact(value)
+    cell_text = kinds.compact(value)
     try:
         price = kinds.money(
-            re.sub(r"/\D{1,8}$", "", typed) if isinstance(value, str) else value, written.heading
+            re.sub(r"/\D{1,8}$", "", cell_text) if isinstance(value, str) else value, column_format.heading
         )
-    except CellError as wrong:
-        if wrong.why == kinds.OTHER_UNIT:
+    except CellError as error:
+        if error.why == kinds.OTHER_UNIT:
             raise
-        raise CellError(NOT_PRICE, typed) from wrong
+        raise CellError(NOT_PRICE, cell_text) from error
     if price is None or not 0 <= price.fen <= 10**9:
-        raise CellError(NOT_PRICE, typed)
+        raise CellError(NOT_PRICE, cell_text)
     return price
 
 
@@ -102,22 +106,28 @@ def read_prices(book: Workbook, told: Mapping[str, str] | None = None) -> Read:
     is reported as a fault.
     """
     try:
-        found = read(book, PRICES, told)
+        parsed = read(book, PRICES, told)
     except Refused as refused:
         if refused.refusal.code != "no_column" or refused.facts.get("known", 0) > 1 or told:
             raise  # headings are present but one is missing
-        found = _without_headings(book)
-    rows, faults = [], list(found.faults)
-    for row in found.rows:
+        parsed = _without_headings(book)
+    rows, faults = [], list(parsed.faults)
+    for row in parsed.rows:
         cells = row.cells
         item = Item(cells["item"], cells["unit"], cells["quantity"], cells["unit_price"])
-        said = cells.get("amount")
-        if said is not None and said != item.amount:
-            faults.append(Fault(row.line, OTHER_AMOUNT, {"amount": str(item.amount), "typed": str(said)}))
+        stated_amount = cells.get("amount")
+        if stated_amount is not None and stated_amount != item.amount:
+            faults.append(
+                Fault(row.line, OTHER_AMOUNT, {"amount": str(item.amount), "typed": str(stated_amount)})
+            )
         else:
             rows.append(Row(row.line, {**cells, "row": item}))
     return Read(
-        rows, found.notes, sorted(faults, key=lambda fault: fault.line), found.written, layouts=found.layouts
+        rows,
+        parsed.notes,
+        sorted(faults, key=lambda fault: fault.line),
+        parsed.written,
+        layouts=parsed.layouts,
     )
 
 
@@ -125,8 +135,8 @@ def _without_headings(book: Workbook) -> Read:
     """Parse a table with no header row as item, unit, quantity and unit price, skipping totals and footers."""
     rows: list[Row] = []
     faults: list[Fault] = []
-    passed = []
-    written = ColumnFormat("")
+    skipped = []
+    column_format = ColumnFormat("")
     for number, line in _lines(book):
         starts: tuple[Value, ...] = ()
         cells: Sequence[Value] = ()
@@ -134,24 +144,24 @@ def _without_headings(book: Workbook) -> Read:
             cells = _cut(line) if isinstance(line, str) else line
             starts = (*cells[:1], "".join(str(cell) for cell in cells[:2]))
             if any(map(is_total, starts)):
-                passed.append(number)
+                skipped.append(number)
                 continue
             name, unit, quantity, price, *amount = _four(cells)
             values = {
-                "item": _short(name, written),
-                "unit": _short(unit, written),
-                "quantity": _quantity(quantity, written),
-                "unit_price": _price(price, written),
+                "item": _short(name, column_format),
+                "unit": _short(unit, column_format),
+                "quantity": _quantity(quantity, column_format),
+                "unit_price": _price(price, column_format),
                 "amount": kinds.money(amount[0]) if amount else None,
             }
             rows.append(Row(number, values))
-        except CellError as wrong:
+        except CellError as error:
             like_a_row = len(cells) >= 4 and not any(map(is_foot, cells[1:]))
             if any(is_foot(start, like_a_row=like_a_row) for start in starts):
-                passed.append(number)
+                skipped.append(number)
             else:
-                faults.append(Fault(number, wrong.why, {"column": "", **wrong.facts}))
-    notes = [Note(PASSED, {"rows": "、".join(map(str, passed))})] if passed else []
+                faults.append(Fault(number, error.why, {"column": "", **error.facts}))
+    notes = [Note(PASSED, {"rows": "、".join(map(str, skipped))})] if skipped else []
     return Read(rows, notes, faults, {column.key: column.heading for column in PRICES.columns[:4]})
 
 
@@ -184,8 +194,8 @@ def _cut(line: str) -> Sequence[Value]:
 
     Falls back to commas, then spaces. Raises `CellError` if a comma could be a thousands separator.
     """
-    for mark in ("\t", r"\|", "[;；]", "，"):
-        cells = [cell.strip() for cell in re.split(mark, line.strip())]
+    for separator in ("\t", r"\|", "[;；]", "，"):
+        cells = [cell.strip() for cell in re.split(separator, line.strip())]
         if len(cells) > 2:
             return [cell for cell in cells if cell]
     if "," not in line:

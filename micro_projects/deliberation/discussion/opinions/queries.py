@@ -62,16 +62,16 @@ class InForce:
     @property
     def price(self) -> Money | None:
         """The assessed price, used as the cost on the ballot and of the project; None if missing or infeasible."""
-        known = self.assessed
-        return known.price if known else None
+        assessment = self.assessed
+        return assessment.price if assessment else None
 
 
 def in_force(ids: Sequence[int]) -> dict[int, InForce]:
     """Return the opinions on each proposal's current version, keyed by proposal id; omits proposals with none."""
-    found: dict[int, InForce] = {}
+    by_proposal: dict[int, InForce] = {}
     for row in db.session.scalars(*_in_force(ids)):
-        found.setdefault(row.proposal_id, InForce(row.version)).of[row.kind] = row
-    return found
+        by_proposal.setdefault(row.proposal_id, InForce(row.version)).of[row.kind] = row
+    return by_proposal
 
 
 @built_once
@@ -87,8 +87,8 @@ def _in_force(ids: Sequence[int]) -> Select[Opinion]:
 
 def price(proposal_id: int) -> Money | None:
     """Return the assessed price of a proposal's current version, or None if it is missing or infeasible."""
-    known = in_force([proposal_id]).get(proposal_id)
-    return known.price if known else None
+    current = in_force([proposal_id]).get(proposal_id)
+    return current.price if current else None
 
 
 def of(proposal: Proposal) -> InForce:
@@ -112,20 +112,20 @@ def newest(proposal_id: int) -> dict[str, Shown]:
 
 def items(ids: Sequence[int]) -> dict[int, list[OpinionItem]]:
     """Return the line items of these price opinions, keyed by opinion id."""
-    found: dict[int, list[OpinionItem]] = defaultdict(list)
+    by_opinion: dict[int, list[OpinionItem]] = defaultdict(list)
     query = select(OpinionItem).where(OpinionItem.opinion_id.in_(ids))
     for row in db.session.scalars(query.order_by(OpinionItem.opinion_id, OpinionItem.number)):
-        found[row.opinion_id].append(row)
-    return found
+        by_opinion[row.opinion_id].append(row)
+    return by_opinion
 
 
 def files(ids: Sequence[int]) -> dict[int, list[File]]:
     """Return the supporting files of these opinions, keyed by opinion id."""
-    found: dict[int, list[File]] = defaultdict(list)
+    by_opinion: dict[int, list[File]] = defaultdict(list)
     query = select(OpinionFile.opinion_id, File).join(File, File.id == OpinionFile.file_id)
     for row in db.session.execute(query.where(OpinionFile.opinion_id.in_(ids)).order_by(File.id)):
-        found[row[0]].append(row[1])
-    return found
+        by_opinion[row[0]].append(row[1])
+    return by_opinion
 
 
 def newest_legality(ids: Sequence[int]) -> dict[int, Opinion]:
@@ -185,9 +185,16 @@ def before_council(place_id: int, only: int | None = None) -> list[Due]:
     `only` limits the result to one proposal id. Runs two queries.
     """
     rows = db.session.execute(*_before_council(place_id, only, one=only is not None)).all()
-    known = in_force([row[0].id for row in rows])
-    found = ((p, c, known[p.id].assessed if p.id in known else None, text) for p, c, text in rows)
-    return [Due(p, c, assessed, text) for p, c, assessed, text in found if assessed is not None]
+    current = in_force([row[0].id for row in rows])
+    candidates = (
+        (proposal, cycle, current[proposal.id].assessed if proposal.id in current else None, text_hash)
+        for proposal, cycle, text_hash in rows
+    )
+    return [
+        Due(proposal, cycle, assessed, text_hash)
+        for proposal, cycle, assessed, text_hash in candidates
+        if assessed is not None
+    ]
 
 
 @built_once
@@ -257,21 +264,25 @@ def _to_judge(paths: Sequence[str], person_id: int | None) -> Select[Proposal, d
 def _awaited(query: Select[Proposal, datetime, Cycle]) -> list[Awaited]:
     """Run the query and return the proposals that still lack an assessment or a legality opinion."""
     rows = db.session.execute(query).all()
-    known = in_force([row[0].id for row in rows]) if rows else {}
-    found = []
+    current = in_force([row[0].id for row in rows]) if rows else {}
+    results = []
     for proposal, made_at, cycle in rows:
-        there = known.get(proposal.id) or InForce(proposal.version)
-        missing = {"opinion": there.assessed is None, "legality": "legality" not in there.of}
-        lacking = tuple(what for what, lacks in missing.items() if lacks)
+        opinions = current.get(proposal.id) or InForce(proposal.version)
+        missing = {"opinion": opinions.assessed is None, "legality": "legality" not in opinions.of}
+        lacking = tuple(kind for kind, lacks in missing.items() if lacks)
         if lacking:
-            found.append(Awaited(proposal, max(proposal.state_since, made_at), cycle, lacking))
-    return found
+            results.append(Awaited(proposal, max(proposal.state_since, made_at), cycle, lacking))
+    return results
 
 
 def _given(kind: str) -> Exists:
     """Return the SQL condition that a proposal's current version has an opinion of this kind."""
-    there = (Opinion.proposal_id == Proposal.id, Opinion.version == Proposal.version, Opinion.kind == kind)
-    return select(Opinion.id).where(*there).correlate(Proposal).exists()
+    conditions = (
+        Opinion.proposal_id == Proposal.id,
+        Opinion.version == Proposal.version,
+        Opinion.kind == kind,
+    )
+    return select(Opinion.id).where(*conditions).correlate(Proposal).exists()
 
 
 def unassessed() -> Select[Proposal, datetime, Cycle]:

@@ -69,5 +69,5 @@ def assess_screened(
     opinions = [Given("legality"), Given("feasibility", feasible, reason)]
     if feasible:
         opinions.append(Given("price", items=[Item(*LUMP_SUM, 1000, price)]))
-    for given in opinions:
-        actions.give_opinion(by, proposal, given, now)
+    for opinion in opinions:
+        actions.give_opinion(by, proposal, opinion, now)

@@ -40,44 +40,54 @@ def opinions(code: str) -> Any:
     material.
     """
     actor = get_actor_or_none()
-    sheet = proposal_pages.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
-    p = sheet.proposal
-    require(p.number is not None, proposal_rules.NO_PROPOSAL)
-    shown = opinion_queries.newest(p.id)
-    ids = [one.opinion.id for one in shown.values()]
-    whole = {k for k, one in shown.items() if one.opinion.version == p.version} >= set(opinion_rules.KINDS)
-    speaking = rules.may_speak(p.state)
+    proposal_page = proposal_pages.load_proposal_page(code, judge_id=actor.id if actor and actor.roles else 0)
+    proposal = proposal_page.proposal
+    require(proposal.number is not None, proposal_rules.NO_PROPOSAL)
+    latest = opinion_queries.newest(proposal.id)
+    ids = [recorded.opinion.id for recorded in latest.values()]
+    is_complete = {
+        kind for kind, recorded in latest.items() if recorded.opinion.version == proposal.version
+    } >= set(opinion_rules.KINDS)
+    is_deliberating = rules.may_speak(proposal.state)
     return render_template(
         "deliberation/discussion/opinions.html",
-        sheet=sheet,
-        p=p,
-        shown=shown,
+        sheet=proposal_page,
+        p=proposal,
+        shown=latest,
         items=opinion_queries.items(ids),
         documents=opinion_queries.files(ids),
         kinds=opinion_rules.KINDS,
         verdicts=opinion_rules.VERDICTS,
         capacities=opinion_rules.CAPACITIES,
         quantity=opinion_rules.quantity,
-        whole=whole,
-        until=opinion_queries.until(p) if p.state == "deliberating" and not whole else None,
+        whole=is_complete,
+        until=opinion_queries.until(proposal)
+        if proposal.state == "deliberating" and not is_complete
+        else None,
         at=now(),
-        may_give=_given_by(None if sheet.stands_aside else actor, p),
-        may_quote=speaking and may(actor, "deliberation.quotation", p.place_id, p.path),
+        may_give=_given_by(None if proposal_page.stands_aside else actor, proposal),
+        may_quote=is_deliberating and may(actor, "deliberation.quotation", proposal.place_id, proposal.path),
     )
 
 
-def _given_by(actor: Actor | None, p: Proposal) -> dict[str, bool]:
+def _given_by(actor: Actor | None, proposal: Proposal) -> dict[str, bool]:
     """Return, for each kind of opinion, whether the actor may give it on this proposal now."""
-    if actor is None or not may(actor, "deliberation.opinion", p.place_id, p.path):
+    if actor is None or not may(actor, "deliberation.opinion", proposal.place_id, proposal.path):
         return dict.fromkeys(opinion_rules.KINDS, False)
-    every = opinion_rules.gives_all(actor, p.path)
-    return {kind: open_ and (every or kind in opinion_rules.COUNSELS) for kind, open_ in _open(p).items()}
+    gives_all = opinion_rules.gives_all(actor, proposal.path)
+    return {
+        kind: open_ and (gives_all or kind in opinion_rules.COUNSELS)
+        for kind, open_ in _open(proposal).items()
+    }
 
 
-def _open(p: Proposal) -> dict[str, bool]:
+def _open(proposal: Proposal) -> dict[str, bool]:
     """Return, for each kind of opinion, whether the proposal's state allows it now."""
-    speaking = rules.may_speak(p.state)
-    return {kind: speaking or (kind == "legality" and p.state == "advanced") for kind in opinion_rules.KINDS}
+    is_deliberating = rules.may_speak(proposal.state)
+    return {
+        kind: is_deliberating or (kind == "legality" and proposal.state == "advanced")
+        for kind in opinion_rules.KINDS
+    }
 
 
 @bp.get("/proposals/<code>/opinion/<opinion_kind>")
@@ -107,14 +117,14 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
     proposal = proposals.by_code(code)
     form = _form(opinion_kind, proposal)
 
-    def do(at: datetime) -> None:
+    def record_opinion(at: datetime) -> None:
         """Record the submitted opinion, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
         opinion_actions.give_opinion(get_actor(), proposal, _given(opinion_kind, form, proposal, at), at)
 
     return handle_form(
         form,
-        do,
+        record_opinion,
         lambda refused: _opinion_page(code, opinion_kind, form, format_refusal_lines(refused)),
         url_for("deliberation.opinions", code=code),
         within=publish,
@@ -123,12 +133,12 @@ def opinion_post(code: str, opinion_kind: str) -> Any:
 
 def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
     """Build the opinion's data from the form, storing the uploaded attachment if there is one."""
-    kept = []
+    file_ids = []
     if form.document.prepared is not None:
         with force_chinese():
             alt = _("提案%(code)s的%(kind)s附件", code=proposal.code, kind=_(opinion_rules.KINDS[kind]))
         path = proposal.path
-        kept.append(
+        file_ids.append(
             file_actions.attach_file(
                 get_actor(), form.document.prepared, proposal.ref, proposal.place_id, path, alt, at
             ).id
@@ -140,7 +150,7 @@ def _given(kind: str, form: Any, proposal: Proposal, at: datetime) -> Given:
         form.capacity.data if "capacity" in form else "counsel",
         (form.given_by.data or "") if "given_by" in form else get_actor().name,
         form.items.items if kind == "price" else (),
-        kept,
+        file_ids,
     )
 
 
@@ -164,15 +174,15 @@ def quotation_post(code: str) -> Any:
     """Record a commissioned quotation when the opinions are overdue (P7)."""
     form, proposal = QuotationForm(), proposals.by_code(code)
 
-    def do(at: datetime) -> None:
+    def record_quotation(at: datetime) -> None:
         """Record the commissioned quotation, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
-        who, items, text = form.who.data, form.items.items, form.text.data or ""
-        opinion_actions.commission_quotation(get_actor(), proposal, who, items, text, at)
+        quoted_by, items, text = form.who.data, form.items.items, form.text.data or ""
+        opinion_actions.commission_quotation(get_actor(), proposal, quoted_by, items, text, at)
 
     return handle_form(
         form,
-        do,
+        record_quotation,
         lambda refused: _quotation_page(code, form, format_refusal_lines(refused)),
         url_for("deliberation.opinions", code=code),
         within=publish,
@@ -188,24 +198,24 @@ def _quotation_page(code: str, form: Any, extra: Any = ()) -> str:
 
 def _office_page(act_name: str, template: str, code: str, form: Any, extra: Any, kind: str) -> str:
     """Render an opinion or quotation form; raises `Refused` without permission or with a conflict of interest."""
-    sheet = proposal_pages.load_proposal_page(code)
-    p = sheet.proposal
-    require(may(get_actor(), act_name, p.place_id, p.path), NOT_ALLOWED)
-    require(sheet.version is not None, proposal_rules.NO_PROPOSAL)
-    require(not condition_queries.interested(p, get_actor().id), proposal_rules.OWN_INTEREST)
-    record_version(p.version)
+    proposal_page = proposal_pages.load_proposal_page(code)
+    proposal = proposal_page.proposal
+    require(may(get_actor(), act_name, proposal.place_id, proposal.path), NOT_ALLOWED)
+    require(proposal_page.version is not None, proposal_rules.NO_PROPOSAL)
+    require(not condition_queries.interested(proposal, get_actor().id), proposal_rules.OWN_INTEREST)
+    record_version(proposal.version)
     return render_template(
         template,
-        sheet=sheet,
-        p=p,
-        text=sheet.version,
+        sheet=proposal_page,
+        p=proposal,
+        text=proposal_page.version,
         form=form,
         kind=kind,
         name=opinion_rules.KINDS[kind],
-        until=opinion_queries.until(p),
+        until=opinion_queries.until(proposal),
         at=now(),
-        cap=sheet.cycle.pack.cap(p.kind),
-        open=_open(p)[kind],
+        cap=proposal_page.cycle.pack.cap(proposal.kind),
+        open=_open(proposal)[kind],
         kinds=KINDS,
         extra=list(extra),
     )

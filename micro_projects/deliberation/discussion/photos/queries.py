@@ -17,16 +17,18 @@ from micro_projects.kernel.actor import Actor
 
 def beside(comments: Sequence[int], questions: Sequence[int]) -> dict[tuple[str, int], File]:
     """Return the photos of these comment and question ids, keyed by (kind, id)."""
-    return {(kind, said): file for kind, said, file in db.session.execute(*_beside(comments, questions))}
+    return {
+        (kind, post_id): file for kind, post_id, file in db.session.execute(*_beside(comments, questions))
+    }
 
 
 @built_once
 def _beside(comments: Sequence[int], questions: Sequence[int]) -> Select[str, int, File]:
     """Build the query for the photos attached to the given comments and questions."""
     wanted = (("comment", comments), ("question", questions))
-    those = or_(*(and_(SaidPhoto.kind == kind, SaidPhoto.said_id.in_(ids)) for kind, ids in wanted))
+    condition = or_(*(and_(SaidPhoto.kind == kind, SaidPhoto.said_id.in_(ids)) for kind, ids in wanted))
     query = select(SaidPhoto.kind, SaidPhoto.said_id, File).join(File, File.id == SaidPhoto.file_id)
-    return query.where(those)
+    return query.where(condition)
 
 
 def of(kind: str, said_id: int) -> File | None:
@@ -37,8 +39,10 @@ def of(kind: str, said_id: int) -> File | None:
 
 def is_authors(by: Actor, file: File) -> bool | None:
     """Return whether `by` wrote the comment or question that `file` is attached to; None if it belongs to neither."""
-    beside = (SaidPhoto.kind == Contribution.kind, SaidPhoto.said_id == Contribution.said_id)
-    query = select(Contribution.author_id == by.person_id).where(*beside, SaidPhoto.file_id == file.id)
+    join_conditions = (SaidPhoto.kind == Contribution.kind, SaidPhoto.said_id == Contribution.said_id)
+    query = select(Contribution.author_id == by.person_id).where(
+        *join_conditions, SaidPhoto.file_id == file.id
+    )
     return db.session.scalar(query)
 
 

@@ -18,11 +18,13 @@ from micro_projects.web.context import get_actor_or_none
 @allow("deliberation.read")
 def said_photo(token: str, width: int) -> Any:
     """Serve a comment's or question's photo at one of the stored widths. If hidden, only its author gets it."""
-    said = require_found(conduct.contributed(token), file_rules.NO_FILE)
-    own = (actor := get_actor_or_none()) is not None and actor.person_id == said.author_id
-    require(own or not conduct.hidden(said.kind, [said.said_id]), file_rules.NO_FILE)
-    ids = {kind: [said.said_id] if said.kind == kind else [] for kind in ("comment", "question")}
-    file = queries.beside(ids["comment"], ids["question"]).get((said.kind, said.said_id))
+    contribution = require_found(conduct.contributed(token), file_rules.NO_FILE)
+    is_author = (actor := get_actor_or_none()) is not None and actor.person_id == contribution.author_id
+    require(is_author or not conduct.hidden(contribution.kind, [contribution.said_id]), file_rules.NO_FILE)
+    ids = {
+        kind: [contribution.said_id] if contribution.kind == kind else [] for kind in ("comment", "question")
+    }
+    file = queries.beside(ids["comment"], ids["question"]).get((contribution.kind, contribution.said_id))
     require(file is not None and width in file_rules.WIDTHS, file_rules.NO_FILE)
     assert file is not None
     return sent(file, width)

@@ -63,26 +63,26 @@ def ask(
     require(rules.may_speak(proposal.state), rules.NOT_DELIBERATING)
     words = clean_contribution(words, comment_rules.LONGEST)
     require(to_role in own_rules.ROLES_ASKED, rules.UNKNOWN_CHOICE)
-    speaker = speaker_of(by, proposal, entry)
-    require(to_role != own_rules.AUTHOR or speaker != proposal.author_id, own_rules.OWN_PROPOSAL)
-    pack = proposals.cycle_of(proposal).pack
+    author_id = speaker_of(by, proposal, entry)
+    require(to_role != own_rules.AUTHOR or author_id != proposal.author_id, own_rules.OWN_PROPOSAL)
+    ruleset = proposals.cycle_of(proposal).pack
     if entry is None:  # questions at the service counter are not rate-limited
-        conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, pack)
+        conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, ruleset)
     row = Question(
         token=secrets.token_urlsafe(9),
         proposal_id=proposal.id,
-        author_id=speaker,
+        author_id=author_id,
         to_role=to_role,
         text=words,
         at=now,
-        due_at=places.due_after(now, pack.answer_days),
+        due_at=places.due_after(now, ruleset.answer_days),
     )
     db.session.add(row)
     db.session.flush()
-    conduct_actions.register_contribution("question", row.id, speaker, proposal.place_id, now)
+    conduct_actions.register_contribution("question", row.id, author_id, proposal.place_id, now)
     put_beside(by, proposal, "question", row.id, photo, now)
     journal.write_audit_entry(
-        by, "deliberation.ask", proposal.ref, now, on_behalf_of=other(by, speaker), to=to_role
+        by, "deliberation.ask", proposal.ref, now, on_behalf_of=other(by, author_id), to=to_role
     )
     notifications.asked(_owing(row, proposal, now), notifications.ASKED, proposal, row, now)
     return row
@@ -95,11 +95,16 @@ def answer(by: Actor, question: Question, proposal: Proposal, words: str, now: d
     require(not queries.is_answered(question.id), own_rules.ALREADY_ANSWERED)
     require(not queries.is_hidden(question.id), own_rules.QUESTION_HIDDEN)
     words = clean_contribution(words, rules.LONGEST_ANSWER)
-    giver = proposal.author_id if question.to_role == own_rules.AUTHOR else by.id
-    db.session.add(Answer(question_id=question.id, by_id=giver, text=words, at=now))
+    answerer_id = proposal.author_id if question.to_role == own_rules.AUTHOR else by.id
+    db.session.add(Answer(question_id=question.id, by_id=answerer_id, text=words, at=now))
     db.session.flush()
     journal.write_audit_entry(
-        by, "deliberation.answer", proposal.ref, now, on_behalf_of=other(by, giver), question=question.id
+        by,
+        "deliberation.answer",
+        proposal.ref,
+        now,
+        on_behalf_of=other(by, answerer_id),
+        question=question.id,
     )
     notifications.asked([question.author_id], notifications.ANSWERED, proposal, question, now)
 
@@ -146,4 +151,4 @@ def _owing(question: Question, proposal: Proposal, now: datetime) -> Sequence[in
     """Return the ids of those who must answer: the proposal's author or the holders of the role addressed."""
     if question.to_role == own_rules.AUTHOR:
         return [proposal.author_id]
-    return [h.person_id for h in people.holders(proposal.path, now, (question.to_role,))]
+    return [holder.person_id for holder in people.holders(proposal.path, now, (question.to_role,))]

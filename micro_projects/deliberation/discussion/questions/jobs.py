@@ -24,8 +24,8 @@ def near(now: datetime) -> Iterator[Due]:
     """Yield a job, once, for each unanswered question whose last day for an answer has begun."""
     waiting = queries.waiting()
     done = done_keys(SOON) if waiting else set()
-    for question_id, asked, due_at in waiting:
-        from_ = max(due_at - LAST_DAY, asked)
+    for question_id, asked_at, due_at in waiting:
+        from_ = max(due_at - LAST_DAY, asked_at)
         if from_ <= now < due_at and str(question_id) not in done:
             yield Due(str(question_id), from_)
 

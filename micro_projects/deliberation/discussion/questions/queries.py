@@ -85,30 +85,30 @@ def of_cycle(cycle_id: int, after: int, limit: int, viewer: int | None, *, unans
 @cache
 def _asked() -> Select[*tuple[Any, ...]]:
     """Build the base query for questions, with proposal, asker's name, answer and answerer's name."""
-    asker, giver = aliased(Person), aliased(Person)
+    asker, answerer = aliased(Person), aliased(Person)
     return (
-        select(Question, Proposal, asker.public_name, Answer, giver.public_name)
+        select(Question, Proposal, asker.public_name, Answer, answerer.public_name)
         .join(Proposal, Proposal.id == Question.proposal_id)
         .join(asker, asker.id == Question.author_id)
         .outerjoin(Answer, Answer.question_id == Question.id)
-        .outerjoin(giver, giver.id == Answer.by_id)
+        .outerjoin(answerer, answerer.id == Answer.by_id)
     )
 
 
 def _standing(rows: Sequence[Asked], viewer: int | None) -> list[Asked]:
     """Return the questions with their moderation status. A hidden question is readable only by its author."""
-    standing = conduct.load_moderation_status({"question": [row.question.id for row in rows]})
-    shown = []
+    statuses = conduct.load_moderation_status({"question": [row.question.id for row in rows]})
+    displayed = []
     for row in rows:
-        stands = standing["question", row.question.id]
-        readable = stands.hidden is None or viewer == row.question.author_id
-        shown.append(
+        status = statuses["question", row.question.id]
+        readable = status.hidden is None or viewer == row.question.author_id
+        displayed.append(
             Asked(
                 *(row.question, row.proposal, row.name, row.answer, row.answered_by),
-                *(stands.token, stands.hidden, readable),
+                *(status.token, status.hidden, readable),
             )
         )
-    return shown
+    return displayed
 
 
 def question(token: str) -> tuple[Question, Proposal]:
@@ -151,9 +151,9 @@ def owed_by(actor: Actor, most: int) -> list[tuple[Question, str]]:
 def _owed_by(actor: Actor, most: int) -> Executable:
     """Build the query for visible, unanswered questions that the actor must answer, earliest deadline first."""
     owes: list[ColumnElement[bool]] = [
-        (Question.to_role == h.role) & starts_with(SubjectRow.path, h.path)
-        for h in actor.holdings
-        if h.role in OFFICES_ASKED
+        (Question.to_role == holding.role) & starts_with(SubjectRow.path, holding.path)
+        for holding in actor.holdings
+        if holding.role in OFFICES_ASKED
     ]
     if actor.rolls:
         owes.append((Question.to_role == AUTHOR) & (Proposal.author_id == actor.person_id))
@@ -188,6 +188,8 @@ def said(ids: Sequence[int]) -> dict[int, ContributionText]:
     """Return each question's author, text, URL and area for moderation, keyed by question id."""
     query = select(Question, SubjectRow).join(SubjectRow, SubjectRow.id == Question.proposal_id)
     return {
-        q.id: ContributionText(q.author_id, q.text, f"/proposals/{at.code}/discussion", at.place_id, at.path)
-        for q, at in db.session.execute(query.where(Question.id.in_(ids)))
+        row.id: ContributionText(
+            row.author_id, row.text, f"/proposals/{subject.code}/discussion", subject.place_id, subject.path
+        )
+        for row, subject in db.session.execute(query.where(Question.id.in_(ids)))
     }

@@ -31,10 +31,10 @@ from micro_projects.web.transactions import begin_write
 @allow("deliberation.ask")
 def ask(code: str) -> Any:
     """Post a question from ``to_role`` and ``question`` fields, by converting them to the combined comment form."""
-    asked = QuestionForm()
-    sent = {"stance": f"{ASKING}{asked.to_role.data or '?'}", "text": asked.question.data or ""}
-    sent |= {"resident": asked.resident.data or "", "csrf_token": request.form.get("csrf_token", "")}
-    return comment_views.say(code, SayingForm(formdata=MultiDict(sent)))
+    form = QuestionForm()
+    form_data = {"stance": f"{ASKING}{form.to_role.data or '?'}", "text": form.question.data or ""}
+    form_data |= {"resident": form.resident.data or "", "csrf_token": request.form.get("csrf_token", "")}
+    return comment_views.say(code, SayingForm(formdata=MultiDict(form_data)))
 
 
 @bp.get("/questions/<token>/answer")

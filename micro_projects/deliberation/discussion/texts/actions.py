@@ -68,11 +68,13 @@ def offer_merge(
     permit(by, "deliberation.merge", survivor.place_id, survivor.path)
     behalf = require_author(by, survivor)
     parts = [survivor, *others]
-    require(others and len({p.id for p in parts}) == len(parts), rules.MERGE_NEEDS_OTHERS)
-    together = all(p.state == "deliberating" and p.cycle_id == survivor.cycle_id for p in parts)
-    require(together, rules.NOT_DELIBERATING)
-    require(not any(proposals.rerun_pending(p.id) for p in parts), proposal_rules.RERUN_PENDING)
-    require(not queries.open_merges([p.id for p in parts]), rules.MERGE_OPEN)
+    require(others and len({proposal.id for proposal in parts}) == len(parts), rules.MERGE_NEEDS_OTHERS)
+    can_merge = all(
+        proposal.state == "deliberating" and proposal.cycle_id == survivor.cycle_id for proposal in parts
+    )
+    require(can_merge, rules.NOT_DELIBERATING)
+    require(not any(proposals.rerun_pending(proposal.id) for proposal in parts), proposal_rules.RERUN_PENDING)
+    require(not queries.open_merges([proposal.id for proposal in parts]), rules.MERGE_OPEN)
     words = proposal_actions.sound(survivor, words)
     proposal_actions.require_no_contact(words)
     offer = Merge(
@@ -86,26 +88,35 @@ def offer_merge(
     )
     db.session.add(offer)
     db.session.flush()
-    own = {p.id for p in parts if p.author_id == survivor.author_id}
+    own_ids = {proposal.id for proposal in parts if proposal.author_id == survivor.author_id}
     db.session.add_all(
         MergePart(
             merge_id=offer.id,
-            proposal_id=p.id,
-            version=p.version,
-            agreed=True if p.id in own else None,
-            answered_at=now if p.id in own else None,
+            proposal_id=proposal.id,
+            version=proposal.version,
+            agreed=True if proposal.id in own_ids else None,
+            answered_at=now if proposal.id in own_ids else None,
             reason="",
         )
-        for p in parts
+        for proposal in parts
     )
     db.session.flush()
     journal.write_audit_entry(
-        by, "proposal.offer_merge", survivor.ref, now, on_behalf_of=behalf, others=[p.id for p in others]
+        by,
+        "proposal.offer_merge",
+        survivor.ref,
+        now,
+        on_behalf_of=behalf,
+        others=[proposal.id for proposal in others],
     )
-    for p in others:
-        notifications.send({p.author_id} - {survivor.author_id}, notifications.MERGE_OFFERED, p, now)
-    proposal_letters.pass_on([p for p in others if p.id not in own], notifications.TELL_OF_MERGE, now)
-    if len(own) == len(parts):
+    for proposal in others:
+        notifications.send(
+            {proposal.author_id} - {survivor.author_id}, notifications.MERGE_OFFERED, proposal, now
+        )
+    proposal_letters.pass_on(
+        [proposal for proposal in others if proposal.id not in own_ids], notifications.TELL_OF_MERGE, now
+    )
+    if len(own_ids) == len(parts):
         _carry_out(by, offer, now)
     return offer
 
@@ -123,7 +134,7 @@ def answer_merge(
     require(now < offer.due_at, rules.MERGE_LATE)
     require(agreed or reason, rules.REASON_NEEDED)
     parts = queries.merge_parts(offer.id)
-    part = next((m for m, p, _ in parts if p.id == proposal.id), None)
+    part = next((merge_part for merge_part, involved, _ in parts if involved.id == proposal.id), None)
     require(part is not None and part.agreed is None, rules.MERGE_ANSWERED)
     assert part is not None
     part.agreed, part.answered_at, part.reason = agreed, now, "" if agreed else reason
@@ -131,11 +142,11 @@ def answer_merge(
     journal.write_audit_entry(
         by, "proposal.answer_merge", proposal.ref, now, on_behalf_of=behalf, agreed=agreed
     )
-    decided = rules.agreed({m.proposal_id: m.agreed for m, _, _ in parts})
+    decided = rules.agreed({merge_part.proposal_id: merge_part.agreed for merge_part, _, _ in parts})
     if decided is False:
         offer.outcome, offer.closed_at = "declined", now
-        for _, p, _ in parts:
-            notifications.send([p.author_id], notifications.NOT_MERGED, p, now)
+        for _, involved, _ in parts:
+            notifications.send([involved.author_id], notifications.NOT_MERGED, involved, now)
     elif decided:
         _carry_out(by, offer, now)
 
@@ -146,45 +157,53 @@ def _carry_out(by: Actor, offer: Merge, now: datetime) -> None:
     if not _fresh(parts):
         _end(by, offer, "stale", now)
         return
-    require_no_vote(*(p for _, p, _ in parts))
-    for _, p, _ in parts:
-        if p.id != offer.survivor_id:
-            _require_free(p, now)
+    require_no_vote(*(proposal for _, proposal, _ in parts))
+    for _, proposal, _ in parts:
+        if proposal.id != offer.survivor_id:
+            _require_free(proposal, now)
     offer.outcome, offer.closed_at = "agreed", now
     survivor = proposals.by_id(offer.survivor_id)
     proposal_actions.add_version(survivor, words_of(offer), survivor.author_id, now)
     journal.write_audit_entry(by, "proposal.amend", survivor.ref, now, version=survivor.version)
     procedure_actions.apply_limit(by, survivor, survivor.estimate, now)
-    _join_seconds(survivor, [p for _, p, _ in parts if p.id != survivor.id], now)
-    for _, p, _ in parts:
-        if p.id != survivor.id:
-            p.merged_into_id = survivor.id
-            hand_over_followers(p.ref, survivor.ref, now)
-            transition_proposal(p, "merge", by=by, at=now, into=survivor.code)
-        notifications.send([p.author_id], notifications.MERGED, p, now)
+    _join_seconds(survivor, [proposal for _, proposal, _ in parts if proposal.id != survivor.id], now)
+    for _, proposal, _ in parts:
+        if proposal.id != survivor.id:
+            proposal.merged_into_id = survivor.id
+            hand_over_followers(proposal.ref, survivor.ref, now)
+            transition_proposal(proposal, "merge", by=by, at=now, into=survivor.code)
+        notifications.send([proposal.author_id], notifications.MERGED, proposal, now)
 
 
 def _require_free(proposal: Proposal, now: datetime) -> None:
     """Raise `Refused` if an objection to the proposal is open or still possible, since merging it would evade that."""
-    held = sum(notices.open_objections(proposal.id, kind) for kind in ("D1", "D2"))
-    require(not held, HELD, open=held)
+    open_count = sum(notices.open_objections(proposal.id, kind) for kind in ("D1", "D2"))
+    require(not open_count, HELD, open=open_count)
     if opinion_queries.held(proposal):
         require_gate(proposal.ref, "D1", now)
 
 
 def _fresh(parts: Sequence[tuple[MergePart, Proposal, str]]) -> bool:
     """Return whether every proposal in a merge offer is still under discussion, unchanged and owing no new version."""
-    same = all(p.state == "deliberating" and p.version == m.version for m, p, _ in parts)
-    return same and not any(proposals.rerun_pending(p.id) for _, p, _ in parts)
+    unchanged = all(
+        proposal.state == "deliberating" and proposal.version == part.version for part, proposal, _ in parts
+    )
+    return unchanged and not any(proposals.rerun_pending(proposal.id) for _, proposal, _ in parts)
 
 
 def _join_seconds(survivor: Proposal, merged: Sequence[Proposal], now: datetime) -> None:
     """Add the merged proposals' supporters to the surviving proposal, without duplicates or its own author."""
-    entries = {e for p in merged for e in seconding_queries.seconding_entries(p.id, survivor.place_id)}
+    entries = {
+        entry_id
+        for proposal in merged
+        for entry_id in seconding_queries.seconding_entries(proposal.id, survivor.place_id)
+    }
     entries -= set(seconding_queries.seconding_entries(survivor.id, survivor.place_id))
-    own = proposals.entry_of(survivor.author_id, survivor.place_id)
-    entries -= {own.id} if own else set()
-    db.session.add_all(Second(proposal_id=survivor.id, entry_id=e, at=now) for e in sorted(entries))
+    author_entry = proposals.entry_of(survivor.author_id, survivor.place_id)
+    entries -= {author_entry.id} if author_entry else set()
+    db.session.add_all(
+        Second(proposal_id=survivor.id, entry_id=entry_id, at=now) for entry_id in sorted(entries)
+    )
     survivor.seconds += len(entries)
     db.session.flush()
 
@@ -206,8 +225,8 @@ def _end(by: Actor, offer: Merge, outcome: str, now: datetime) -> None:
     db.session.flush()
     parts = queries.merge_parts(offer.id)
     journal.write_audit_entry(by, "proposal.end_merge", parts[0][1].ref, now, outcome=outcome)
-    for _, p, _ in parts:
-        notifications.send([p.author_id], notifications.MERGE_ENDED, p, now)
+    for _, proposal, _ in parts:
+        notifications.send([proposal.author_id], notifications.MERGE_ENDED, proposal, now)
 
 
 def words_of(offer: Merge) -> Text:

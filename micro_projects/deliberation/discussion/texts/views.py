@@ -35,9 +35,9 @@ from micro_projects.web.preview import publish
 @allow("deliberation.amend")
 def amend(code: str) -> Any:
     """Show the amendment form, prefilled with the proposal's current text."""
-    sheet = proposal_pages.load_proposal_page(code)
+    proposal_page = proposal_pages.load_proposal_page(code)
     form = AmendForm()
-    fill_from(form, proposals.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
+    fill_from(form, proposals.text_of(require_found(proposal_page.version, proposal_rules.NO_PROPOSAL)))
     return _amend_page(form, code)
 
 
@@ -49,14 +49,14 @@ def amend_post(code: str) -> Any:
     if not form.validate() or not form.complete():
         return _amend_page(form, code), 422
 
-    def do(at: datetime) -> None:
+    def save_amendment(at: datetime) -> None:
         """Save the amendment, unless the proposal changed after the page was loaded."""
         require_unchanged(proposal.version)
         text_actions.amend(get_actor(), proposal, form.words(), at)
 
     return handle_form(
         None,
-        do,
+        save_amendment,
         lambda refused: _amend_page(form, code, format_refusal_lines(refused)),
         lambda _: url_for("proposals.version", code=code, number=proposal.version),
         within=publish,
@@ -65,15 +65,15 @@ def amend_post(code: str) -> Any:
 
 def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
     """Render the form for amending a proposal; raises `Refused` unless the user may act as its author."""
-    sheet = proposal_pages.load_proposal_page(code)
-    require_author(get_actor(), sheet.proposal)
-    record_version(sheet.proposal.version)
+    proposal_page = proposal_pages.load_proposal_page(code)
+    require_author(get_actor(), proposal_page.proposal)
+    record_version(proposal_page.proposal.version)
     return render_template(
         "deliberation/discussion/texts/amend.html",
-        sheet=sheet,
-        p=sheet.proposal,
+        sheet=proposal_page,
+        p=proposal_page.proposal,
         form=form,
-        open=text_actions.may_amend(sheet.proposal),
+        open=text_actions.may_amend(proposal_page.proposal),
         extra=list(extra),
     )
 
@@ -82,10 +82,10 @@ def _amend_page(form: AmendForm, code: str, extra: Any = ()) -> str:
 @allow("deliberation.merge")
 def offering(code: str) -> Any:
     """Show the merge offer form, with the proposal's current text as the draft of the joint text."""
-    sheet = proposal_pages.load_proposal_page(code)
+    proposal_page = proposal_pages.load_proposal_page(code)
     form = MergeForm()
-    fill_from(form, proposals.text_of(require_found(sheet.version, proposal_rules.NO_PROPOSAL)))
-    return _offer_page(form, sheet)
+    fill_from(form, proposals.text_of(require_found(proposal_page.version, proposal_rules.NO_PROPOSAL)))
+    return _offer_page(form, proposal_page)
 
 
 @bp.post("/proposals/<code>/merge")
@@ -104,25 +104,25 @@ def offer(code: str) -> Any:
         lambda refused: _offer_page(
             form, proposal_pages.load_proposal_page(code), format_refusal_lines(refused)
         ),
-        lambda made: url_for("deliberation.merge", token=made.token),
+        lambda merge_offer: url_for("deliberation.merge", token=merge_offer.token),
         within=publish,
     )
 
 
-def _codes(typed: str) -> list[str]:
+def _codes(text: str) -> list[str]:
     """Split typed text into proposal codes at whitespace, commas and semicolons."""
-    return [one for one in re.split(r"[\s,、;]+", typed) if one]
+    return [code for code in re.split(r"[\s,、;]+", text) if code]
 
 
-def _offer_page(form: MergeForm, sheet: proposal_pages.ProposalPage, extra: Any = ()) -> str:
+def _offer_page(form: MergeForm, proposal_page: proposal_pages.ProposalPage, extra: Any = ()) -> str:
     """Render the form for offering a merge; raises `Refused` unless the user may act as the proposal's author."""
-    require_author(get_actor(), sheet.proposal)
+    require_author(get_actor(), proposal_page.proposal)
     return render_template(
         "deliberation/discussion/texts/offer_merge.html",
-        sheet=sheet,
-        p=sheet.proposal,
+        sheet=proposal_page,
+        p=proposal_page.proposal,
         form=form,
-        open=sheet.proposal.state == "deliberating",
+        open=proposal_page.proposal.state == "deliberating",
         extra=list(extra),
     )
 
@@ -141,7 +141,7 @@ def merge_post(token: str) -> Any:
     form, offer = AnswerMergeForm(), queries.merge(token)
     proposal = proposals.by_code(form.proposal.data or "")
 
-    def do(at: datetime) -> None:
+    def record_answer(at: datetime) -> None:
         """Record the author's acceptance or rejection of the merge offer."""
         reason, answer = form.reason.data or "", form.agreed.data
         require(answer in ("yes", "no"), rules.UNKNOWN_CHOICE)
@@ -150,7 +150,7 @@ def merge_post(token: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        record_answer,
         lambda refused: _merge_page(token, form, format_refusal_lines(refused)),
         url_for("deliberation.merge", token=token),
         within=publish,
@@ -162,22 +162,29 @@ def _merge_page(token: str, form: Any = None, extra: Any = ()) -> str:
     actor, offer = get_actor_or_none(), queries.merge(token)
     parts = queries.merge_parts(offer.id)
     texts = queries.merged_texts(offer.id)
-    gone = {words for some in gone_of([*texts.values()]) for words in some}
-    joint = without(text_actions.words_of(offer), gone)
-    mine = [
-        p
-        for m, p, _ in parts
-        if actor and m.agreed is None and (p.author_id == actor.person_id or is_worker(actor, p.path))
+    redacted = {passage for passages in gone_of([*texts.values()]) for passage in passages}
+    joint = without(text_actions.words_of(offer), redacted)
+    answerable = [
+        proposal
+        for part, proposal, _ in parts
+        if actor
+        and part.agreed is None
+        and (proposal.author_id == actor.person_id or is_worker(actor, proposal.path))
     ]
-    differences = [(p, field_changes(without(texts[p.id].words, gone), joint)) for _, p, _ in parts]
-    differences.sort(key=lambda one: one[0] not in mine)  # the viewer's own proposals first
+    differences = [
+        (proposal, field_changes(without(texts[proposal.id].words, redacted), joint))
+        for _, proposal, _ in parts
+    ]
+    differences.sort(
+        key=lambda difference: difference[0] not in answerable
+    )  # the viewer's own proposals first
     return render_template(
         "deliberation/discussion/texts/merge.html",
         offer=offer,
         joint=joint,
         parts=parts,
         survivor=parts[0][1],
-        mine=mine if offer.outcome == "open" else [],
+        mine=answerable if offer.outcome == "open" else [],
         differences=differences,
         form=form or AnswerMergeForm(formdata=None),
         kinds=KINDS,

@@ -94,13 +94,13 @@ def join(
 ) -> None:
     """Sign a resident up for an upcoming site visit. A community worker passes `entry` to act on their behalf."""
     permit(by, "deliberation.join_visit", proposal.place_id, proposal.path)
-    who = speaker_of(by, proposal, entry)
+    person_id = speaker_of(by, proposal, entry)
     _require_coming(visit, now)
-    require(queries.joined(visit.id, who) is None, own_rules.IS_COMING)
-    db.session.add(VisitJoin(visit_id=visit.id, person_id=who, at=now, left_at=None))
+    require(queries.joined(visit.id, person_id) is None, own_rules.IS_COMING)
+    db.session.add(VisitJoin(visit_id=visit.id, person_id=person_id, at=now, left_at=None))
     db.session.flush()
     journal.write_audit_entry(
-        by, "deliberation.join_visit", proposal.ref, now, on_behalf_of=other(by, who), visit=visit.token
+        by, "deliberation.join_visit", proposal.ref, now, on_behalf_of=other(by, person_id), visit=visit.token
     )
 
 
@@ -125,9 +125,9 @@ def cancel(by: Actor, visit: SiteVisit, proposal: Proposal, reason: str, now: da
     db.session.add(VisitCancelled(visit_id=visit.id, by_id=by.id, at=now, reason=reason))
     db.session.flush()
     journal.write_audit_entry(by, "deliberation.cancel_visit", proposal.ref, now, visit=visit.token)
-    told = {*queries.coming(visit.id), proposal.author_id} - {by.person_id}
+    recipients = {*queries.coming(visit.id), proposal.author_id} - {by.person_id}
     notifications.visit(
-        told, notifications.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason
+        recipients, notifications.VISIT_CANCELLED, proposal, now, at_once=now < visit.starts_at, reason=reason
     )
 
 
@@ -138,31 +138,31 @@ def report(by: Actor, visit: SiteVisit, proposal: Proposal, what: Found, now: da
     _require_open(visit)
     require(visit.starts_at <= now, own_rules.NOT_YET)
     text = clean_contribution(what.text, own_rules.LONGEST)
-    coming = queries.coming(visit.id)
+    signed_up = queries.coming(visit.id)
     others = [name for name in map(clean_line, what.others) if name]
     require(len(others) <= own_rules.MOST_NAMED, own_rules.TOO_MANY_NAMED, most=own_rules.MOST_NAMED)
     for name in others:
         pii.require_no_personal_numbers(name)
-    came = [(one, coming[one]) for one in coming if one in what.came]
-    require(came or others, own_rules.NOBODY_CAME)
-    present = [VisitPresent(visit_id=visit.id, person_id=one, name="") for one, _ in came]
+    attended = [(person_id, signed_up[person_id]) for person_id in signed_up if person_id in what.came]
+    require(attended or others, own_rules.NOBODY_CAME)
+    present = [VisitPresent(visit_id=visit.id, person_id=person_id, name="") for person_id, _ in attended]
     present += [VisitPresent(visit_id=visit.id, person_id=None, name=name) for name in others]
     for number, row in enumerate(present, 1):
         row.number = number
     db.session.add(VisitReport(visit_id=visit.id, by_id=by.id, at=now, found=text, count=len(present)))
     db.session.flush()
-    kept = [
-        attach_file(by, ready, proposal.ref, proposal.place_id, proposal.path, alt, now)
-        for ready, alt in what.photos
+    files = [
+        attach_file(by, upload, proposal.ref, proposal.place_id, proposal.path, alt, now)
+        for upload, alt in what.photos
     ]
-    db.session.add_all([*present, *(VisitPhoto(visit_id=visit.id, file_id=file.id) for file in kept)])
+    db.session.add_all([*present, *(VisitPhoto(visit_id=visit.id, file_id=file.id) for file in files)])
     db.session.flush()
     journal.write_audit_entry(
         by, "deliberation.report_visit", proposal.ref, now, visit=visit.token, came=len(present)
     )
-    told = set(coming) | {proposal.author_id}
-    notifications.visit(told - {by.person_id}, notifications.VISIT_REPORTED, proposal, now)
-    _disclose(visit, proposal, text, [*(name for _, name in came), *others], kept, now)
+    recipients = set(signed_up) | {proposal.author_id}
+    notifications.visit(recipients - {by.person_id}, notifications.VISIT_REPORTED, proposal, now)
+    _disclose(visit, proposal, text, [*(name for _, name in attended), *others], files, now)
 
 
 def _disclose(

@@ -94,7 +94,7 @@ class ReportForm(Form):
     def __init__(self, *args: Any, coming: Mapping[int, str], **kwargs: Any) -> None:
         """Build a site visit's report form; `coming` maps the ids of those who signed up to their names."""
         super().__init__(*args, **kwargs)
-        self.came.choices = [SelectChoice(one, name) for one, name in coming.items()]
+        self.came.choices = [SelectChoice(person_id, name) for person_id, name in coming.items()]
         if not coming:
             del self.came
 

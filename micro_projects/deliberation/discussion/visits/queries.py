@@ -67,9 +67,9 @@ class Visit:
 def of_proposal(proposal_id: int, after: int, limit: int) -> list[Visit]:
     """Return a page of a proposal's site visits, newest first, in four queries. `after` is a cursor id, or 0."""
     rows = db.session.execute(*_select_of_proposal(proposal_id, after, newest=not after, limit=limit))
-    shown = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
-    _fill({one.plan.id: one for one in shown})
-    return shown
+    visits = [Visit(*row[:4], led_by=row[4], seen=row[5] or "") for row in rows]
+    _fill({item.plan.id: item for item in visits})
+    return visits
 
 
 @built_once
@@ -77,8 +77,8 @@ def _select_of_proposal(
     proposal_id: int, after: int, *, newest: bool, limit: int
 ) -> Select[SiteVisit, str, VisitReport, VisitCancelled, str, str]:
     """Build the query for one page of a proposal's site visits with reports and cancellations, newest first."""
-    leader, seen = _told(SiteVisit.leader, "person-"), _told(VisitReport.found, "said-")
-    query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, seen).join(
+    leader, findings = _told(SiteVisit.leader, "person-"), _told(VisitReport.found, "said-")
+    query = select(SiteVisit, Person.public_name, VisitReport, VisitCancelled, leader, findings).join(
         Person, Person.id == SiteVisit.by_id
     )
     query = query.outerjoin(VisitReport, VisitReport.visit_id == SiteVisit.id)
@@ -89,35 +89,42 @@ def _select_of_proposal(
     return query.order_by(SiteVisit.id.desc()).limit(limit)
 
 
-def _told(text: Any, part: str, *own: Any) -> ColumnElement[str]:
+def _told(text: Any, part: str, *conditions: Any) -> ColumnElement[str]:
     """Return an SQL expression for a site visit's column `text`, masked if it was redacted from the published
     report. `part` is the name prefix of the redactable piece (``person-`` or ``said-``), and `own` adds conditions.
     """
-    return telling.redact_column(text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *own)
+    return telling.redact_column(
+        text, Proposal.KIND, SiteVisit.proposal_id, "visit.reported", part, *conditions
+    )
 
 
-def _fill(shown: dict[int, Visit]) -> None:
+def _fill(visits: dict[int, Visit]) -> None:
     """Add sign-ups, attendees and photos to the visits in place, using three queries."""
-    ids = list(shown)
+    ids = list(visits)
     if not ids:
         return
     for visit_id, person_id, name in db.session.execute(_joined(ids)):
-        shown[visit_id].coming.append((person_id, name))
+        visits[visit_id].coming.append((person_id, name))
     # the first name is the leader's
-    own = ContentPart.name == "person-" + cast(VisitPresent.number + 1, String)
-    named = func.coalesce(Person.public_name, VisitPresent.name)
-    came = (
-        select(VisitPresent.visit_id, _told(named, "person-", own, LogEntry.issued_at == VisitReport.at))
+    is_own_part = ContentPart.name == "person-" + cast(VisitPresent.number + 1, String)
+    name_column = func.coalesce(Person.public_name, VisitPresent.name)
+    attendee_query = (
+        select(
+            VisitPresent.visit_id,
+            _told(name_column, "person-", is_own_part, LogEntry.issued_at == VisitReport.at),
+        )
         .join(VisitReport, VisitReport.visit_id == VisitPresent.visit_id)
         .join(SiteVisit, SiteVisit.id == VisitPresent.visit_id)
         .outerjoin(Person, Person.id == VisitPresent.person_id)
         .where(VisitPresent.visit_id.in_(ids))
     )
-    for visit_id, name in db.session.execute(came.order_by(VisitPresent.number)):
-        shown[visit_id].present.append(name)
-    taken = select(VisitPhoto.visit_id, File).join(File, File.id == VisitPhoto.file_id)
-    for visit_id, file in db.session.execute(taken.where(VisitPhoto.visit_id.in_(ids)).order_by(File.id)):
-        shown[visit_id].photos.append(file)
+    for visit_id, name in db.session.execute(attendee_query.order_by(VisitPresent.number)):
+        visits[visit_id].present.append(name)
+    photo_query = select(VisitPhoto.visit_id, File).join(File, File.id == VisitPhoto.file_id)
+    for visit_id, file in db.session.execute(
+        photo_query.where(VisitPhoto.visit_id.in_(ids)).order_by(File.id)
+    ):
+        visits[visit_id].photos.append(file)
 
 
 def _joined(ids: Sequence[int]) -> Any:

@@ -39,22 +39,22 @@ def _address(code: str) -> str:
 @allow("deliberation.read")
 def visits(code: str) -> Any:
     """Show a proposal's site visits, with their participants and findings."""
-    actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
-    p = sheet.proposal
-    require(p.number is not None, proposal_rules.NO_PROPOSAL)
-    rows = queries.of_proposal(p.id, paging.after_id(), paging.SIZE + 1)
-    planner = actor is not None and queries.may_plan(actor, p)
+    actor, proposal_page = get_actor_or_none(), proposal_pages.load_proposal_page(code)
+    proposal = proposal_page.proposal
+    require(proposal.number is not None, proposal_rules.NO_PROPOSAL)
+    rows = queries.of_proposal(proposal.id, paging.after_id(), paging.SIZE + 1)
+    planner = actor is not None and queries.may_plan(actor, proposal)
     return render_template(
         "deliberation/discussion/visits/visits.html",
-        sheet=sheet,
-        p=p,
+        sheet=proposal_page,
+        p=proposal,
         page=paging.page(rows, lambda row: row.plan.id),
         at=now(),
         states=own_rules.STATES,
         planner=planner,
-        may_plan=planner and rules.may_speak(p.state),
-        listed=actor is not None and actor.roll_entry(p.place_id) is not None,
-        worker=actor is not None and is_worker(actor, p.path),
+        may_plan=planner and rules.may_speak(proposal.state),
+        listed=actor is not None and actor.roll_entry(proposal.place_id) is not None,
+        worker=actor is not None and is_worker(actor, proposal.path),
         viewer=actor.person_id if actor else None,
     )
 
@@ -72,14 +72,14 @@ def plan_visit(code: str) -> Any:
     """Announce a site visit from the submitted form."""
     form, proposal = PlanForm(), proposals.by_code(code)
 
-    def do(at: datetime) -> None:
+    def save_plan(at: datetime) -> None:
         """Plan the site visit described in the form."""
-        what = actions.Plan(form.when(), form.meeting.data, form.leader.data, form.look_at.data or "")
-        actions.plan(get_actor(), proposal, what, at)
+        plan = actions.Plan(form.when(), form.meeting.data, form.leader.data, form.look_at.data or "")
+        actions.plan(get_actor(), proposal, plan, at)
 
     return handle_form(
         form,
-        do,
+        save_plan,
         lambda refused: _plan_page(code, form, format_refusal_lines(refused)),
         _address(code),
         within=begin_create,
@@ -88,13 +88,13 @@ def plan_visit(code: str) -> Any:
 
 def _plan_page(code: str, form: PlanForm, extra: Any = ()) -> str:
     """Render the form for planning a site visit; raises `Refused` unless the user may plan one."""
-    sheet = proposal_pages.load_proposal_page(code)
-    require(queries.may_plan(get_actor(), sheet.proposal), own_rules.NOT_PLANNER)
+    proposal_page = proposal_pages.load_proposal_page(code)
+    require(queries.may_plan(get_actor(), proposal_page.proposal), own_rules.NOT_PLANNER)
     return render_template(
         "deliberation/discussion/visits/visit_new.html",
-        sheet=sheet,
-        p=sheet.proposal,
-        open=rules.may_speak(sheet.proposal.state),
+        sheet=proposal_page,
+        p=proposal_page.proposal,
+        open=rules.may_speak(proposal_page.proposal.state),
         form=form,
         days=own_rules.REPORT_DAYS,
         extra=list(extra),
@@ -185,14 +185,14 @@ def report_visit(token: str) -> Any:
     visit, proposal = queries.visit(token)
     form = _report_form(visit)
 
-    def do(at: datetime) -> None:
+    def save_report(at: datetime) -> None:
         """Submit the site visit's report."""
-        what = actions.Found(form.found.data, form.who_came(), form.names(), form.photos())
-        actions.report(get_actor(), visit, proposal, what, at)
+        findings = actions.Found(form.found.data, form.who_came(), form.names(), form.photos())
+        actions.report(get_actor(), visit, proposal, findings, at)
 
     return handle_form(
         form,
-        do,
+        save_report,
         lambda refused: _own_page(
             "deliberation/discussion/visits/visit_report.html", token, form, format_refusal_lines(refused)
         ),

@@ -35,8 +35,8 @@ def write(
     """
     permit(by, "argument.write", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    speaker = _speaker(by, proposal, entry)
-    return _add(by, proposal, side, clean_line(words), speaker, None, now)
+    resident_id = _speaker(by, proposal, entry)
+    return _add(by, proposal, side, clean_line(words), resident_id, None, now)
 
 
 def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str, now: datetime) -> Argument:
@@ -46,16 +46,16 @@ def pick(by: Actor, proposal: Proposal, comment: Comment, side: str, words: str,
     """
     permit(by, "argument.pick", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    convener = by.holds(frozenset({"moderator"}), proposal.path)
-    require(convener or comment.author_id == by.person_id, rules.NOT_YOURS)
+    is_moderator = by.holds(frozenset({"moderator"}), proposal.path)
+    require(is_moderator or comment.author_id == by.person_id, rules.NOT_YOURS)
     require(comment.proposal_id == proposal.id, rules.NO_COMMENT)
     require(comment.id not in hidden_words.hidden("comment", [comment.id]), rules.HIDDEN)
     require(not argument_queries.on_card([comment.id]), rules.ON_CARD)
-    words, said = clean_line(words), clean_line(comment_queries.newest_text(comment.id).text)
-    require(words in said, rules.NOT_IN_COMMENT)
+    words, comment_text = clean_line(words), clean_line(comment_queries.newest_text(comment.id).text)
+    require(words in comment_text, rules.NOT_IN_COMMENT)
     if comment.author_id != by.person_id:  # it is published under another person's name
         same_side = comment.stance not in rules.SIDES or comment.stance == side
-        require(same_side and rules.whole_sentences(said, words), rules.NOT_WHOLE)
+        require(same_side and rules.whole_sentences(comment_text, words), rules.NOT_WHOLE)
     return _add(by, proposal, side, words, comment.author_id, comment, now)
 
 
@@ -63,7 +63,7 @@ def _add(
     by: Actor,
     proposal: Proposal,
     side: str,
-    words: str,
+    argument_text: str,
     author: int,
     comment: Comment | None,
     now: datetime,
@@ -72,22 +72,24 @@ def _add(
     `comment`.
     """
     require(side in rules.SIDES, rules.UNKNOWN_SIDE)
-    require(words, rules.EMPTY)
-    require(len(words) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
-    pii.require_no_personal_numbers(words)
-    there = argument_queries.words(proposal.id)
-    require(words not in [text for _, text in there], rules.SAID_ALREADY)
+    require(argument_text, rules.EMPTY)
+    require(len(argument_text) <= rules.LONGEST, rules.TOO_LONG, most=rules.LONGEST)
+    pii.require_no_personal_numbers(argument_text)
+    existing = argument_queries.words(proposal.id)
+    require(argument_text not in [text for _, text in existing], rules.SAID_ALREADY)
     if comment is None or comment.author_id == by.person_id:
-        written = argument_queries.written_by(proposal.id, author)
-        require(written < rules.OWN_ARGUMENTS, rules.ENOUGH_SAID, most=rules.OWN_ARGUMENTS)
+        written_count = argument_queries.written_by(proposal.id, author)
+        require(written_count < rules.OWN_ARGUMENTS, rules.ENOUGH_SAID, most=rules.OWN_ARGUMENTS)
     if comment is None:
-        pack = proposals.cycle_of(proposal).pack
-        conduct_actions.enforce_posting_limit(by, proposal.place_id, proposal.path, now, pack, speaker=author)
+        ruleset = proposals.cycle_of(proposal).pack
+        conduct_actions.enforce_posting_limit(
+            by, proposal.place_id, proposal.path, now, ruleset, speaker=author
+        )
     row = Argument(
         proposal_id=proposal.id,
-        number=len(there) + 1,
+        number=len(existing) + 1,
         side=side,
-        text=words,
+        text=argument_text,
         author_id=author,
         comment_id=comment.id if comment else None,
         picked_by=by.id if comment else None,
@@ -97,8 +99,10 @@ def _add(
     db.session.flush()
     conduct_actions.register_contribution("argument", row.id, author, proposal.place_id, now)
     act = "argument.pick" if comment else "argument.write"
-    other = None if comment or by.person_id == author else author
-    journal.write_audit_entry(by, act, proposal.ref, now, on_behalf_of=other, argument=row.number, side=side)
+    on_behalf_of = None if comment or by.person_id == author else author
+    journal.write_audit_entry(
+        by, act, proposal.ref, now, on_behalf_of=on_behalf_of, argument=row.number, side=side
+    )
     _rank(proposal, row)
     return row
 
@@ -118,34 +122,34 @@ def mark(
     """
     permit(by, "argument.mark", proposal.place_id, proposal.path)
     require(deliberation.may_speak(proposal.state), rules.NOT_DELIBERATING)
-    speaker = _speaker(by, proposal, entry)
+    resident_id = _speaker(by, proposal, entry)
     row = argument_queries.argument(proposal.id, number)
-    require(row.author_id != speaker, rules.OWN_ARGUMENT)
+    require(row.author_id != resident_id, rules.OWN_ARGUMENT)
     require(not argument_queries.is_hidden(row), rules.HIDDEN)
     entry_id = entry.id if entry else by.roll_entry(proposal.place_id)
     assert entry_id is not None
-    known = db.session.get(ArgumentMark, (row.id, entry_id))
-    if known is None:
+    existing_mark = db.session.get(ArgumentMark, (row.id, entry_id))
+    if existing_mark is None:
         db.session.add(ArgumentMark(argument_id=row.id, entry_id=entry_id, agrees=agrees))
-        other = None if by.person_id == speaker else speaker
-        journal.write_audit_entry(by, "argument.mark", proposal.ref, now, on_behalf_of=other)
+        on_behalf_of = None if by.person_id == resident_id else resident_id
+        journal.write_audit_entry(by, "argument.mark", proposal.ref, now, on_behalf_of=on_behalf_of)
     else:
-        known.agrees = agrees
+        existing_mark.agrees = agrees
     db.session.flush()
     _rank(proposal, row)
 
 
 def _rank(proposal: Proposal, changed: Argument) -> None:
     """Recompute and store the ranking of a proposal's arguments after `changed` was added or rated."""
-    grouped = argument_queries.groups(proposal.id, proposal.place_id)
-    marks = argument_queries.marks(proposal.id, grouped)
+    grouping = argument_queries.groups(proposal.id, proposal.place_id)
+    marks = argument_queries.marks(proposal.id, grouping)
     total, ranks = argument_queries.total(changed), argument_queries.ranks(proposal.id)
     if changed.id not in ranks:
         ranks[changed.id] = ArgumentRank(argument_id=changed.id)
         db.session.add(ranks[changed.id])
     ranks[changed.id].agree, ranks[changed.id].disagree = total.right, total.wrong
-    for place, argument_id in enumerate(bridging.order(marks), 1):
-        ranks[argument_id].place, ranks[argument_id].basis = place, grouped.basis
+    for position, argument_id in enumerate(bridging.order(marks), 1):
+        ranks[argument_id].place, ranks[argument_id].basis = position, grouping.basis
     db.session.flush()
 
 

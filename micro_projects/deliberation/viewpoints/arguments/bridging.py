@@ -27,7 +27,10 @@ class Marks:
 
 def score(marks: Iterable[Marks]) -> Fraction:
     """Return an argument's score: the product of each group's smoothed agreement share, which is ½ without ratings."""
-    return prod((Fraction(m.right + 1, m.right + m.wrong + 2) for m in marks), start=Fraction(1))
+    return prod(
+        (Fraction(group_marks.right + 1, group_marks.right + group_marks.wrong + 2) for group_marks in marks),
+        start=Fraction(1),
+    )
 
 
 def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
@@ -35,10 +38,14 @@ def order(arguments: Mapping[int, Iterable[Marks]]) -> list[int]:
 
     Ties go to more ratings, then the older.
     """
-    known = {number: tuple(marks) for number, marks in arguments.items()}
+    marks_by_argument = {number: tuple(marks) for number, marks in arguments.items()}
     return sorted(
-        known,
-        key=lambda number: (-score(known[number]), -sum(m.right + m.wrong for m in known[number]), number),
+        marks_by_argument,
+        key=lambda number: (
+            -score(marks_by_argument[number]),
+            -sum(group_marks.right + group_marks.wrong for group_marks in marks_by_argument[number]),
+            number,
+        ),
     )
 
 

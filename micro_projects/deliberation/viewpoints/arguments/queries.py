@@ -57,20 +57,20 @@ def hidden_words(ids: Sequence[int]) -> dict[int, list[str]]:
     """
     query = select(Argument.proposal_id, Argument.text).where(Argument.proposal_id.in_(ids))
     query = query.where(Argument.id.in_(conduct.hidden_ids("argument")), Argument.comment_id.is_not(None))
-    said: dict[int, list[str]] = {}
+    texts_by_proposal: dict[int, list[str]] = {}
     for proposal_id, text in db.session.execute(query):
-        said.setdefault(proposal_id, []).append(text)
-    return said
+        texts_by_proposal.setdefault(proposal_id, []).append(text)
+    return texts_by_proposal
 
 
 def ranked(ids: Sequence[int], entry_id: int | None = None) -> list[Shown]:
     """Return the visible arguments of these proposals in rank order, with the ratings by roll entry `entry_id`."""
-    own = and_(ArgumentMark.argument_id == Argument.id, ArgumentMark.entry_id == entry_id)
+    is_own_mark = and_(ArgumentMark.argument_id == Argument.id, ArgumentMark.entry_id == entry_id)
     query = (
         select(Argument, Person.public_name, ArgumentRank, ArgumentMark.agrees)
         .join(Person, Person.id == Argument.author_id)
         .join(ArgumentRank, ArgumentRank.argument_id == Argument.id)
-        .outerjoin(ArgumentMark, own)
+        .outerjoin(ArgumentMark, is_own_mark)
         .where(Argument.proposal_id.in_(ids), _not_hidden())
         .order_by(Argument.proposal_id, ArgumentRank.place, Argument.number)
     )
@@ -82,10 +82,17 @@ def report_tokens(rows: Sequence[Shown]) -> dict[int, str]:
 
     A quoted argument uses its comment's token, so that both are hidden together.
     """
-    said = {a.id: ("comment", a.comment_id) if a.comment_id else ("argument", a.id) for a, *_ in rows}
-    wanted = {kind: [one for its, one in said.values() if its == kind] for kind in ("comment", "argument")}
-    standing = conduct.load_moderation_status(wanted)
-    return {one: standing[words].token for one, words in said.items() if words in standing}
+    sources = {
+        arg.id: ("comment", arg.comment_id) if arg.comment_id else ("argument", arg.id) for arg, *_ in rows
+    }
+    ids_by_kind = {
+        kind: [source_id for source_kind, source_id in sources.values() if source_kind == kind]
+        for kind in ("comment", "argument")
+    }
+    statuses = conduct.load_moderation_status(ids_by_kind)
+    return {
+        argument_id: statuses[source].token for argument_id, source in sources.items() if source in statuses
+    }
 
 
 class OnPage(NamedTuple):
@@ -98,10 +105,10 @@ class OnPage(NamedTuple):
 
 def on_page(proposal_id: int) -> OnPage:
     """Load a proposal's ranked arguments and latest survey in one query, to stay within the page's query budget."""
-    found: list[Any] = list(db.session.execute(*_on_page(proposal_id)))
-    code, question = (found[0][0], found[0][1]) if found else (None, None)
+    rows: list[Any] = list(db.session.execute(*_on_page(proposal_id)))
+    code, question = (rows[0][0], rows[0][1]) if rows else (None, None)
     return OnPage(
-        [Shown(row[2], row[3], row[4], None) for row in found if row[2] is not None],
+        [Shown(row[2], row[3], row[4], None) for row in rows if row[2] is not None],
         (code, question) if code and question else None,
     )
 
@@ -117,13 +124,13 @@ def _on_page(proposal_id: int) -> Executable:
         .order_by(Conversation.id.desc())
         .limit(1)
     )
-    shown = and_(Argument.proposal_id == proposal_id, _not_hidden())
+    is_visible = and_(Argument.proposal_id == proposal_id, _not_hidden())
     return (
         select(SubjectRow.code, Conversation.question, Argument, Person.public_name, ArgumentRank)
         .select_from(Proposal)
         .outerjoin(Conversation, Conversation.id == newest.scalar_subquery())
         .outerjoin(SubjectRow, SubjectRow.id == Conversation.id)
-        .outerjoin(Argument, shown)
+        .outerjoin(Argument, is_visible)
         .outerjoin(Person, Person.id == Argument.author_id)
         .outerjoin(ArgumentRank, ArgumentRank.argument_id == Argument.id)
         .where(Proposal.id == proposal_id)
@@ -145,8 +152,8 @@ def words(proposal_id: int) -> list[tuple[int, str]]:
 
 def written_by(proposal_id: int, person_id: int) -> int:
     """Count a person's arguments on a proposal, excluding those that the moderator quoted from their comments."""
-    own = (Argument.author_id == person_id) & (func.coalesce(Argument.picked_by, person_id) == person_id)
-    return db.session.scalar(select(func.count()).where(Argument.proposal_id == proposal_id, own)) or 0
+    is_own = (Argument.author_id == person_id) & (func.coalesce(Argument.picked_by, person_id) == person_id)
+    return db.session.scalar(select(func.count()).where(Argument.proposal_id == proposal_id, is_own)) or 0
 
 
 class Grouped(NamedTuple):
@@ -165,16 +172,16 @@ def groups(proposal_id: int, place_id: int) -> Grouped:
     Uses the community's opinion groups if it has several, otherwise commenters' stances if they differ, otherwise
     residential grids.
     """
-    known = group_queries.clusters(place_id)
-    if len(set(known.values())) > 1:
-        return Grouped("opinion", dict(known), frozenset(known.values()))
+    clusters = group_queries.clusters(place_id)
+    if len(set(clusters.values())) > 1:
+        return Grouped("opinion", dict(clusters), frozenset(clusters.values()))
     stances = _stances(proposal_id, place_id)
     if len(set(stances.values())) > 1:
         return Grouped("stance", dict(stances), frozenset({"for", "against", "undecided"}))
     query = select(RollEntry.id, RollEntry.grid_id).where(RollEntry.place_id == place_id)
-    marked = select(ArgumentMark.entry_id).join(Argument, Argument.id == ArgumentMark.argument_id)
-    marked = marked.where(Argument.proposal_id == proposal_id)
-    grids = {row[0]: row[1] for row in db.session.execute(query.where(RollEntry.id.in_(marked)))}
+    rater_ids = select(ArgumentMark.entry_id).join(Argument, Argument.id == ArgumentMark.argument_id)
+    rater_ids = rater_ids.where(Argument.proposal_id == proposal_id)
+    grids = {row[0]: row[1] for row in db.session.execute(query.where(RollEntry.id.in_(rater_ids)))}
     return Grouped("grid", dict(grids), frozenset(grids.values()))
 
 
@@ -195,28 +202,30 @@ def marks(proposal_id: int, grouped: Grouped) -> dict[int, list[Marks]]:
 
     Raters without a group count as undecided when grouping by stance, and are otherwise ignored.
     """
-    other, order = "undecided" if grouped.basis == "stance" else None, sorted(grouped.all, key=str)
+    default_group, order = "undecided" if grouped.basis == "stance" else None, sorted(grouped.all, key=str)
     group_of = {str(entry): group for entry, group in grouped.of.items()}.get
 
-    def by_group(entries: str | None) -> Counter[object]:
+    def count_by_group(entries: str | None) -> Counter[object]:
         """Count an argument's raters, given as space-separated roll entry ids, by the group each belongs to
         (opinion group, stance or grid).
         """
-        return Counter(map(group_of, (entries or "").split(), repeat(other)))
+        return Counter(map(group_of, (entries or "").split(), repeat(default_group)))
 
-    who = func.aggregate_strings(cast(ArgumentMark.entry_id, Text), " ")  # avoids fetching thousands of rows
-    counted = {}
-    for argument_id, *entries in db.session.execute(_of_each(proposal_id, who)):
-        right, wrong = map(by_group, entries)
-        counted[argument_id] = [Marks(right[group], wrong[group]) for group in order]
-    return counted
+    rater_ids = func.aggregate_strings(
+        cast(ArgumentMark.entry_id, Text), " "
+    )  # avoids fetching thousands of rows
+    marks_by_argument = {}
+    for argument_id, *entries in db.session.execute(_of_each(proposal_id, rater_ids)):
+        agreeing, disagreeing = map(count_by_group, entries)
+        marks_by_argument[argument_id] = [Marks(agreeing[group], disagreeing[group]) for group in order]
+    return marks_by_argument
 
 
-def _of_each(proposal_id: int, what: FunctionElement[Any]) -> Select[int, Any, Any]:
-    """Build a query for each argument's id and the aggregate `what` over its agreeing and its disagreeing ratings."""
-    right, wrong = (what.filter(ArgumentMark.agrees.is_(so)) for so in (True, False))
+def _of_each(proposal_id: int, aggregate: FunctionElement[Any]) -> Select[int, Any, Any]:
+    """Build a query for each argument's id and the aggregate `aggregate` over its agreeing and its disagreeing ratings."""
+    agreeing, disagreeing = (aggregate.filter(ArgumentMark.agrees.is_(agrees)) for agrees in (True, False))
     return (
-        select(Argument.id, right, wrong)
+        select(Argument.id, agreeing, disagreeing)
         .outerjoin(ArgumentMark, ArgumentMark.argument_id == Argument.id)
         .where(Argument.proposal_id == proposal_id)
         .group_by(Argument.number, Argument.id)
@@ -234,7 +243,11 @@ def ranks(proposal_id: int) -> dict[int, ArgumentRank]:
 def totals(proposal_id: int) -> dict[int, Marks]:
     """Return the rating totals of a proposal's arguments, keyed by argument id; unrated ones are omitted."""
     rows = db.session.execute(_of_each(proposal_id, func.count()))
-    return {argument_id: Marks(right, wrong) for argument_id, right, wrong in rows if right or wrong}
+    return {
+        argument_id: Marks(agreeing, disagreeing)
+        for argument_id, agreeing, disagreeing in rows
+        if agreeing or disagreeing
+    }
 
 
 def total(argument: Argument) -> Marks:
@@ -254,8 +267,8 @@ class Side(NamedTuple):
 def card(rows: Sequence[Shown]) -> list[Side]:
     """Split ranked arguments into the card's two sides, limiting both to the same number of visible arguments."""
     by_side = {side: [row for row in rows if row.argument.side == side] for side in rules.SIDES}
-    most = bridging.balanced({side: len(found) for side, found in by_side.items()})
-    return [Side(side, found[:most], found[most:]) for side, found in by_side.items()]
+    limit = bridging.balanced({side: len(side_rows) for side, side_rows in by_side.items()})
+    return [Side(side, side_rows[:limit], side_rows[limit:]) for side, side_rows in by_side.items()]
 
 
 class Pickable(NamedTuple):
@@ -272,7 +285,7 @@ def pickable(proposal_id: int, author_id: int | None, limit: int = 30, after: st
 
     `after` is the token of the last comment on the previous page.
     """
-    taken = select(Argument.comment_id).where(
+    quoted_ids = select(Argument.comment_id).where(
         Argument.proposal_id == proposal_id, Argument.comment_id.is_not(None)
     )
     newest = select(func.max(CommentText.number)).where(CommentText.comment_id == Comment.id)
@@ -283,7 +296,7 @@ def pickable(proposal_id: int, author_id: int | None, limit: int = 30, after: st
         .join(Person, Person.id == Comment.author_id)
         .join(CommentText, CommentText.comment_id == Comment.id)
         .where(CommentText.number == newest.correlate(Comment).scalar_subquery())
-        .where(Comment.proposal_id == proposal_id, Comment.id.not_in(taken))
+        .where(Comment.proposal_id == proposal_id, Comment.id.not_in(quoted_ids))
         .where(Comment.id.not_in(conduct.hidden_ids("comment")))
         .order_by(Comment.id.desc())
         .limit(limit)

@@ -49,7 +49,7 @@ def write(code: str) -> Any:
     """Add the submitted argument to a proposal."""
     form = ArgumentForm()
 
-    def do(at: datetime) -> None:
+    def add_argument(at: datetime) -> None:
         """Add the submitted argument for or against the proposal."""
         proposal = proposals.by_code(code)
         entry = resident(form.resident.data, proposal.place_id)
@@ -57,7 +57,7 @@ def write(code: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        add_argument,
         lambda refused: _arguments_page(code, form, format_refusal_lines(refused)),
         address(code),
         within=begin_write,
@@ -67,28 +67,32 @@ def write(code: str) -> Any:
 def _arguments_page(code: str, form: ArgumentForm, extra: Any = ()) -> str:
     """Render a proposal's ranked arguments, the form for adding one and the comments the viewer may turn into one."""
     actor, sheet = get_actor_or_none(), proposal_pages.load_proposal_page(code)
-    p = sheet.proposal
-    require(p.number is not None, proposal_rules.NO_PROPOSAL)
-    entry = actor.roll_entry(p.place_id) if actor else None
-    rows = argument_queries.ranked([p.id], entry)
-    convener = actor is not None and actor.holds(frozenset({"moderator"}), p.path)
-    speaking = deliberation.may_speak(p.state)
-    picking = speaking and actor is not None and (convener or entry is not None)
-    own = None if convener else actor.id if actor else None
-    comments = argument_queries.pickable(p.id, own, paging.SIZE + 1, paging.after()) if picking else []
+    proposal = sheet.proposal
+    require(proposal.number is not None, proposal_rules.NO_PROPOSAL)
+    entry = actor.roll_entry(proposal.place_id) if actor else None
+    rows = argument_queries.ranked([proposal.id], entry)
+    is_moderator = actor is not None and actor.holds(frozenset({"moderator"}), proposal.path)
+    may_speak = deliberation.may_speak(proposal.state)
+    may_quote = may_speak and actor is not None and (is_moderator or entry is not None)
+    author_id = None if is_moderator else actor.id if actor else None
+    comments = (
+        argument_queries.pickable(proposal.id, author_id, paging.SIZE + 1, paging.after())
+        if may_quote
+        else []
+    )
     return render_template(
         "deliberation/viewpoints/arguments.html",
         sheet=sheet,
-        p=p,
+        p=proposal,
         sides=argument_queries.card(rows),
         words=rules.SIDES,
         basis=rows[0].rank.basis if rows else "",
-        speaking=speaking,
+        speaking=may_speak,
         listed=entry is not None,
-        worker=actor is not None and is_worker(actor, p.path),
+        worker=actor is not None and is_worker(actor, proposal.path),
         me_id=actor.id if actor else None,
-        pickable=paging.page(comments, lambda one: one.token),
-        turned=picking and bool(paging.after()),
+        pickable=paging.page(comments, lambda comment: comment.token),
+        turned=may_quote and bool(paging.after()),
         tokens=argument_queries.report_tokens(rows) if rows and actor else {},
         fewest=FEWEST,
         form=form,
@@ -104,9 +108,9 @@ def mark(code: str, number: int) -> Any:
     with begin_write() as at:
         proposal = proposals.by_code(code)
         entry = resident(request.form.get("resident"), proposal.place_id)
-        said = request.form.get("agrees", "")
-        require(said in ("yes", "no"), rules.UNKNOWN_ANSWER)
-        argument_actions.mark(get_actor(), proposal, number, said == "yes", at, entry=entry)
+        answer = request.form.get("agrees", "")
+        require(answer in ("yes", "no"), rules.UNKNOWN_ANSWER)
+        argument_actions.mark(get_actor(), proposal, number, answer == "yes", at, entry=entry)
     return redirect(f"{address(code)}#argument-{number}", 303)
 
 
@@ -123,7 +127,7 @@ def pick(code: str, token: str) -> Any:
     """Add the submitted passage of a comment to the proposal's arguments."""
     form = PickForm()
 
-    def do(at: datetime) -> None:
+    def quote_comment(at: datetime) -> None:
         """Create an argument from the comment."""
         proposal = proposals.by_code(code)
         comment = comment_queries.by_token(token, proposal.id)
@@ -131,7 +135,7 @@ def pick(code: str, token: str) -> Any:
 
     return handle_form(
         form,
-        do,
+        quote_comment,
         lambda refused: _picking_page(code, token, form, format_refusal_lines(refused)),
         address(code),
         within=begin_write,
@@ -141,17 +145,17 @@ def pick(code: str, token: str) -> Any:
 def _picking_page(code: str, token: str, form: PickForm | None, extra: Any = ()) -> str:
     """Render the form for turning a comment into an argument; only its author or a moderator may use it."""
     sheet, actor = proposal_pages.load_proposal_page(code), get_actor()
-    p = sheet.proposal
-    comment = comment_queries.by_token(token, p.id)
-    convener = actor.holds(frozenset({"moderator"}), p.path)
-    require(convener or comment.author_id == actor.id, rules.NOT_YOURS)
+    proposal = sheet.proposal
+    comment = comment_queries.by_token(token, proposal.id)
+    is_moderator = actor.holds(frozenset({"moderator"}), proposal.path)
+    require(is_moderator or comment.author_id == actor.id, rules.NOT_YOURS)
     require(not conduct.hidden("comment", [comment.id]), rules.HIDDEN)
     text = comment_queries.newest_text(comment.id).text
     side = comment.stance if comment.stance in rules.SIDES else None
     return render_template(
         "deliberation/viewpoints/pick.html",
         sheet=sheet,
-        p=p,
+        p=proposal,
         token=token,
         text=text,
         form=form or PickForm(formdata=None, text=text, side=side),

@@ -50,15 +50,15 @@ def find(matrix: Matrix, smallest: int = SMALLEST) -> Groups:
     answered = matrix != MISSING
     enough = answered.sum(axis=1) >= min(ENOUGH, max(1, int(answered.any(axis=0).sum())))
     rows = np.flatnonzero(enough)
-    of = np.full(len(matrix), -1, dtype=np.intp)
+    group_of_row = np.full(len(matrix), -1, dtype=np.intp)
     if not len(rows):
-        return Groups(of, (), {})
+        return Groups(group_of_row, (), {})
     rows = rows[np.lexsort(matrix[rows].T[::-1])] if matrix.shape[1] else rows
     points = components(filled(matrix[rows]))
     labels, silhouettes = cluster(points)
     labels = numbered(points, joined(points, labels, smallest))
-    of[rows] = labels
-    return Groups(of, tuple(int(n) for n in np.bincount(labels)), silhouettes)
+    group_of_row[rows] = labels
+    return Groups(group_of_row, tuple(int(n) for n in np.bincount(labels)), silhouettes)
 
 
 def filled(matrix: Matrix) -> Points:
@@ -66,10 +66,10 @@ def filled(matrix: Matrix) -> Points:
     mean.
     """
     answered = matrix != MISSING
-    kept = answered.any(axis=0)
-    values, there = matrix[:, kept].astype(np.float64), answered[:, kept]
-    sums = np.where(there, values, 0.0).sum(axis=0)
-    return np.where(there, values, sums / there.sum(axis=0))
+    answered_columns = answered.any(axis=0)
+    values, present = matrix[:, answered_columns].astype(np.float64), answered[:, answered_columns]
+    sums = np.where(present, values, 0.0).sum(axis=0)
+    return np.where(present, values, sums / present.sum(axis=0))
 
 
 def components(values: Points, n: int = 2) -> Points:
@@ -90,12 +90,12 @@ def cluster(points: Points) -> tuple[Labels, dict[int, float]]:
     score.
     """
     distinct = len(np.unique(points.round(9), axis=0))
-    tried = {k: k_means(points, k) for k in range(2, min(MOST_GROUPS, distinct, len(points) - 1) + 1)}
-    if not tried:
+    labels_by_k = {k: k_means(points, k) for k in range(2, min(MOST_GROUPS, distinct, len(points) - 1) + 1)}
+    if not labels_by_k:
         return np.zeros(len(points), dtype=np.intp), {}
-    scores = dict(zip(tried, silhouettes(points, list(tried.values())), strict=True))
+    scores = dict(zip(labels_by_k, silhouettes(points, list(labels_by_k.values())), strict=True))
     best = max(scores, key=lambda k: (round(scores[k], 9), -k))
-    return tried[best], scores
+    return labels_by_k[best], scores
 
 
 def k_means(points: Points, k: int) -> Labels:
@@ -146,8 +146,8 @@ def _settle(points: Points, centres: Points) -> tuple[Labels, float]:
         sums = np.stack(
             [np.bincount(labels, points[:, d], minlength=k) for d in range(points.shape[1])], axis=1
         )
-        lonely = points[squares.min(axis=1).argmax()]
-        centres = np.where(sizes[:, None] > 0, sums / np.maximum(sizes, 1)[:, None], lonely)
+        farthest = points[squares.min(axis=1).argmax()]
+        centres = np.where(sizes[:, None] > 0, sums / np.maximum(sizes, 1)[:, None], farthest)
     return labels, float(_squares(points, centres)[np.arange(len(points)), labels].sum())
 
 
@@ -184,21 +184,21 @@ def joined(points: Points, labels: Labels, smallest: int) -> Labels:
     """Return the labels after merging each group under `smallest` members into its nearest one, smallest first."""
     labels = labels.copy()
     while True:
-        there, sizes = np.unique(labels, return_counts=True)
-        if len(there) < 2 or sizes.min() >= smallest:
+        unique_labels, sizes = np.unique(labels, return_counts=True)
+        if len(unique_labels) < 2 or sizes.min() >= smallest:
             return labels
-        centres = np.stack([points[labels == one].mean(axis=0) for one in there])
-        at = min(range(len(there)), key=lambda n: (sizes[n], *centres[n]))
-        away = ((centres - centres[at]) ** 2).sum(axis=1)
-        away[at] = np.inf
-        labels[labels == there[at]] = there[away.argmin()]
+        centres = np.stack([points[labels == label].mean(axis=0) for label in unique_labels])
+        smallest_index = min(range(len(unique_labels)), key=lambda n: (sizes[n], *centres[n]))
+        distances = ((centres - centres[smallest_index]) ** 2).sum(axis=1)
+        distances[smallest_index] = np.inf
+        labels[labels == unique_labels[smallest_index]] = unique_labels[distances.argmin()]
 
 
 def numbered(points: Points, labels: Labels) -> Labels:
     """Return the labels renumbered by descending group size, with ties broken by centre position."""
-    there, sizes = np.unique(labels, return_counts=True)
-    centres = [points[labels == one].mean(axis=0).round(9) for one in there]
-    order = sorted(range(len(there)), key=lambda n: (-sizes[n], *centres[n]))
-    names = np.empty(len(there), dtype=np.intp)
-    names[order] = np.arange(len(there))
-    return names[np.searchsorted(there, labels)]
+    unique_labels, sizes = np.unique(labels, return_counts=True)
+    centres = [points[labels == label].mean(axis=0).round(9) for label in unique_labels]
+    order = sorted(range(len(unique_labels)), key=lambda n: (-sizes[n], *centres[n]))
+    names = np.empty(len(unique_labels), dtype=np.intp)
+    names[order] = np.arange(len(unique_labels))
+    return names[np.searchsorted(unique_labels, labels)]

@@ -43,10 +43,10 @@ def picture(sizes: Sequence[int]) -> Picture:
     space = WIDTH - GAP * (len(sizes) - 1)
     scale = min(space / (2 * sum(roots)), TALLEST / (2 * max(roots))) if roots else 0.0
     width = sum(2 * root * scale for root in roots) + GAP * max(0, len(sizes) - 1)
-    at, circles = (WIDTH - width) / 2, []
+    left, circles = (WIDTH - width) / 2, []
     for name, size, root in zip(NAMES, sizes, roots, strict=False):
-        r = root * scale
-        circles.append(Circle(name, size, round(at + r, 1), round(r, 1)))
-        at += 2 * r + GAP
-    height = round(2 * max((c.r for c in circles), default=0)) + 40
+        radius = root * scale
+        circles.append(Circle(name, size, round(left + radius, 1), round(radius, 1)))
+        left += 2 * radius + GAP
+    height = round(2 * max((circle.r for circle in circles), default=0)) + 40
     return Picture(WIDTH, height, tuple(circles))

@@ -47,15 +47,17 @@ def but_the_last(conversation_id: int, few: int) -> Answers:
     The final result then always adds at least that many people, so comparing results exposes nobody.
     """
     answers = of_open(conversation_id)  # read first, so that concurrent newcomers are left out too
-    came = (
+    latest_people = (
         select(func.coalesce(JournalEntry.on_behalf_of, JournalEntry.person_id))
         .where(JournalEntry.subject_id == conversation_id, JournalEntry.act == "conversation.answer")
         .order_by(JournalEntry.id.desc())
         .limit(few)
     )
-    last = set(db.session.scalars(select(RollEntry.id).where(RollEntry.person_id.in_(came))))
-    lines = [at for at, entry in enumerate(answers.who) if entry not in last]
-    return Answers([int(answers.who[at]) for at in lines], answers.numbers, answers.matrix[lines])
+    latest_entries = set(
+        db.session.scalars(select(RollEntry.id).where(RollEntry.person_id.in_(latest_people)))
+    )
+    lines = [index for index, entry in enumerate(answers.who) if entry not in latest_entries]
+    return Answers([int(answers.who[index]) for index in lines], answers.numbers, answers.matrix[lines])
 
 
 def of_closed(conversation_id: int) -> Answers:
@@ -77,16 +79,16 @@ def _put_together(conversation_id: int, rows: Iterable[Sequence[Any]]) -> Answer
 
     from micro_projects.deliberation.viewpoints.groups.grouping import MISSING
 
-    known = _shown(conversation_id)
-    column = {row[0]: at for at, row in enumerate(known)}
-    told = [(row[0], row[1], row[2]) for row in rows]
-    who = sorted({row[0] for row in told})
-    line = {one: at for at, one in enumerate(who)}
-    matrix = np.full((len(who), len(column)), MISSING, dtype=np.int8)
-    for one, statement, value in told:
+    statements = _shown(conversation_id)
+    column = {row[0]: index for index, row in enumerate(statements)}
+    answers = [(row[0], row[1], row[2]) for row in rows]
+    participants = sorted({row[0] for row in answers})
+    line = {participant: index for index, participant in enumerate(participants)}
+    matrix = np.full((len(participants), len(column)), MISSING, dtype=np.int8)
+    for participant, statement, value in answers:
         if statement in column:
-            matrix[line[one], column[statement]] = value
-    return Answers(who, [row[1] for row in known], matrix)
+            matrix[line[participant], column[statement]] = value
+    return Answers(participants, [row[1] for row in statements], matrix)
 
 
 def _shown(conversation_id: int) -> Sequence[Row[int, int]]:

@@ -53,8 +53,14 @@ def counts(matrix: Matrix, of: Labels, groups: int) -> Counts:
     from micro_projects.deliberation.viewpoints.groups.grouping import AGREE, DISAGREE, PASS
 
     answers = (AGREE, DISAGREE, PASS)
-    each = [[(matrix[of == group] == answer).sum(axis=0) for answer in answers] for group in range(groups)]
-    return np.array(each, dtype=np.int64).reshape(groups, len(answers), matrix.shape[1]).transpose(0, 2, 1)
+    group_counts = [
+        [(matrix[of == group] == answer).sum(axis=0) for answer in answers] for group in range(groups)
+    ]
+    return (
+        np.array(group_counts, dtype=np.int64)
+        .reshape(groups, len(answers), matrix.shape[1])
+        .transpose(0, 2, 1)
+    )
 
 
 def share(n: int, answers: int) -> float:
@@ -69,26 +75,26 @@ def more_than_half(n: int, answers: int) -> float:
 
 def more_than_elsewhere(n: int, answers: int, other_n: int, other_answers: int) -> float:
     """Return the pooled two-proportion z-score for a group's share exceeding the others', with add-one smoothing."""
-    mine, elsewhere = answers + 1, other_answers + 1
-    pooled = (n + 1 + other_n + 1) / (mine + elsewhere)
+    group_total, other_total = answers + 1, other_answers + 1
+    pooled = (n + 1 + other_n + 1) / (group_total + other_total)
     if pooled >= 1:
         return 0.0
-    difference = (n + 1) / mine - (other_n + 1) / elsewhere
-    return difference / sqrt(pooled * (1 - pooled) * (1 / mine + 1 / elsewhere))
+    difference = (n + 1) / group_total - (other_n + 1) / other_total
+    return difference / sqrt(pooled * (1 - pooled) * (1 / group_total + 1 / other_total))
 
 
 def shared(table: Counts) -> list[Shared]:
     """Return the consensus statements, on which a clear majority of every group takes the same side, strongest
     first.
     """
-    found = []
+    consensus = []
     for statement in range(table.shape[1]):
         answered = [int(table[group, statement].sum()) for group in range(len(table))]
         for side in (AGREED, DISAGREED):
             shares = [share(int(table[g, statement, side]), n) for g, n in enumerate(answered)]
             if shares and min(shares) >= JOINS_FROM:
-                found.append(Shared(statement, side, prod(shares)))
-    return sorted(found, key=lambda one: (-one.score, one.statement))
+                consensus.append(Shared(statement, side, prod(shares)))
+    return sorted(consensus, key=lambda item: (-item.score, item.statement))
 
 
 def typical(table: Counts) -> list[list[Typical]]:
@@ -107,24 +113,26 @@ def _typical(table: Counts, group: int) -> list[Typical]:
     If none is statistically significant, return the best candidate, if any.
     """
     others = table.sum(axis=0) - table[group]
-    sure, best = [], None
+    significant, best = [], None
     for statement in range(table.shape[1]):
         answered, elsewhere = int(table[group, statement].sum()), int(others[statement].sum())
         if not answered:
             continue
         for side in (AGREED, DISAGREED):
-            mine, theirs = int(table[group, statement, side]), int(others[statement, side])
-            half = more_than_half(mine, answered)
-            apart = more_than_elsewhere(mine, answered, theirs, elsewhere)
-            ratio = share(mine, answered) / share(theirs, elsewhere)
-            one = Typical(statement, side, ratio * apart * share(mine, answered) * half)
-            if half > SURE and apart > SURE:
-                sure.append(one)
-            elif half > 0 and apart > 0 and (best is None or one.score > best.score):
-                best = one
-    kept = sorted(sure, key=lambda one: (-one.score, one.statement))[:MOST_SHOWN]
-    kept.sort(key=lambda one: one.side)  # list agreements before disagreements
-    return kept or ([best] if best else [])
+            group_count, other_count = int(table[group, statement, side]), int(others[statement, side])
+            majority_z = more_than_half(group_count, answered)
+            difference_z = more_than_elsewhere(group_count, answered, other_count, elsewhere)
+            ratio = share(group_count, answered) / share(other_count, elsewhere)
+            candidate = Typical(
+                statement, side, ratio * difference_z * share(group_count, answered) * majority_z
+            )
+            if majority_z > SURE and difference_z > SURE:
+                significant.append(candidate)
+            elif majority_z > 0 and difference_z > 0 and (best is None or candidate.score > best.score):
+                best = candidate
+    top = sorted(significant, key=lambda candidate: (-candidate.score, candidate.statement))[:MOST_SHOWN]
+    top.sort(key=lambda candidate: candidate.side)  # list agreements before disagreements
+    return top or ([best] if best else [])
 
 
 def spread(table: Counts) -> list[float]:
@@ -140,10 +148,15 @@ def cells(row: list[int]) -> list[int | None]:
 
     If only one is suppressed, the next smallest is too, so that the total does not reveal it.
     """
-    hidden = {n for n, count in enumerate(row) if count < FEWEST}
+    hidden = {index for index, count in enumerate(row) if count < FEWEST}
     if len(hidden) == 1 and len(row) > 1:
-        hidden.add(min((n for n in range(len(row)) if n not in hidden), key=lambda n: (row[n], n)))
-    return [None if n in hidden else count for n, count in enumerate(row)]
+        hidden.add(
+            min(
+                (index for index in range(len(row)) if index not in hidden),
+                key=lambda index: (row[index], index),
+            )
+        )
+    return [None if index in hidden else count for index, count in enumerate(row)]
 
 
 def total(row: list[int]) -> int | None:

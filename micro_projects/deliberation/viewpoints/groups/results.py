@@ -62,9 +62,9 @@ def read(content: str) -> Result:
     """Parse a grouping result from its stored JSON."""
     import numpy as np
 
-    known = json.loads(content)
-    table = np.array(known["table"], dtype=np.int64).reshape(len(known["sizes"]), len(known["numbers"]), 3)
-    return Result(tuple(known["numbers"]), tuple(known["sizes"]), known["left_out"], table)
+    data = json.loads(content)
+    table = np.array(data["table"], dtype=np.int64).reshape(len(data["sizes"]), len(data["numbers"]), 3)
+    return Result(tuple(data["numbers"]), tuple(data["sizes"]), data["left_out"], table)
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,39 +105,39 @@ def shown(result: Result) -> Shown:
     table = result.table
     everybody = table.sum(axis=0)
 
-    def line(statement: int, side: int, counts: Counts, others: Counts | None = None) -> Line:
+    def build_share(statement: int, side: int, counts: Counts, others: Counts | None = None) -> Line:
         """Build a survey results line: the share, in tenths, of `counts` that takes `side` (agree or disagree) on a
         statement, and the same share among `others` if given.
         """
         tenths = rules.tenths(int(counts[statement, side]), int(counts[statement].sum()))
-        away = (
+        other_tenths = (
             rules.tenths(int(others[statement, side]), int(others[statement].sum()))
             if others is not None
             else 0
         )
-        return Line(result.numbers[statement], SIDE_CODES[side], tenths, away)
+        return Line(result.numbers[statement], SIDE_CODES[side], tenths, other_tenths)
 
-    def heard(statement: int, *among: Counts) -> bool:
+    def has_enough_answers(statement: int, *tallies: Counts) -> bool:
         """Return whether a survey statement has at least five answers in each of the given tallies, enough to show
         without identifying anyone.
         """
-        return all(counts[statement].sum() >= representing.FEWEST for counts in among)
+        return all(counts[statement].sum() >= representing.FEWEST for counts in tallies)
 
-    apart = representing.spread(table)
-    order = sorted(range(len(result.numbers)), key=lambda n: (-apart[n], n)) if apart else []
+    divisiveness = representing.spread(table)
+    order = sorted(range(len(result.numbers)), key=lambda n: (-divisiveness[n], n)) if divisiveness else []
     return Shown(
         result.sizes,
         result.left_out,
         [
-            line(one.statement, one.side, everybody)
-            for one in representing.shared(table)
-            if heard(one.statement, everybody)
+            build_share(item.statement, item.side, everybody)
+            for item in representing.shared(table)
+            if has_enough_answers(item.statement, everybody)
         ],
         [
             [
-                line(one.statement, one.side, table[group], everybody - table[group])
-                for one in lines
-                if heard(one.statement, table[group], everybody - table[group])
+                build_share(item.statement, item.side, table[group], everybody - table[group])
+                for item in lines
+                if has_enough_answers(item.statement, table[group], everybody - table[group])
             ]
             for group, lines in enumerate(representing.typical(table))
         ],
@@ -148,7 +148,8 @@ def shown(result: Result) -> Shown:
 def _row(result: Result, statement: int) -> Row:
     """Build a statement's results row: counts of each answer per opinion group and in total."""
     by_answer = {
-        answer: [int(n) for n in result.table[:, statement, at]] for at, answer in enumerate(ANSWER_CODES)
+        answer: [int(n) for n in result.table[:, statement, index]]
+        for index, answer in enumerate(ANSWER_CODES)
     }
     return Row(
         result.numbers[statement],
@@ -161,11 +162,11 @@ def published(result: Result) -> dict[str, canonical.Value]:
     """Return a result's group sizes and counts as log facts, with small counts suppressed; empty lists if too few
     took part.
     """
-    few = rules.missing(result.participants) > 0 or sum(result.sizes) < representing.FEWEST
-    rows = [] if few else sorted(shown(result).rows, key=lambda row: row.number)
+    too_few = rules.missing(result.participants) > 0 or sum(result.sizes) < representing.FEWEST
+    rows = [] if too_few else sorted(shown(result).rows, key=lambda row: row.number)
     return {
         "ungrouped": result.left_out if result.left_out >= representing.FEWEST else None,
-        "sizes": [] if few else list(result.sizes),
+        "sizes": [] if too_few else list(result.sizes),
         "counts": [
             {
                 "statement": row.number,

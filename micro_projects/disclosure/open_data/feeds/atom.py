@@ -18,8 +18,8 @@ MOST = 200
 
 def feed(data: Dataset, address: str) -> bytes:
     """Return the Atom feed of the dataset's newest notices; `address` is the feed's own URL."""
-    shown = notice_rows.posted(data)[::-1][:MOST]
-    updated = {told.id: _updated(data, told) for told in shown}
+    notices = notice_rows.posted(data)[::-1][:MOST]
+    updated = {disclosure.id: _updated(data, disclosure) for disclosure in notices}
     root = Xml.Element("feed", {"xmlns": NAMESPACE, "xml:lang": "zh-CN"})
     _add(root, "id", address)
     _add(root, "title", f"{data.where.name}公示")  # zh only
@@ -36,30 +36,30 @@ def feed(data: Dataset, address: str) -> bytes:
     _add(root, "rights", LICENCE.name)
     author = Xml.SubElement(root, "author")
     _add(author, "name", data.where.name)
-    for told in shown:
-        _entry(root, data, told, updated[told.id])
+    for disclosure in notices:
+        _entry(root, data, disclosure, updated[disclosure.id])
     Xml.indent(root, " ")
-    written: str = Xml.tostring(root, encoding="unicode")
-    return f'<?xml version="1.0" encoding="utf-8"?>\n{written}\n'.encode()
+    xml: str = Xml.tostring(root, encoding="unicode")
+    return f'<?xml version="1.0" encoding="utf-8"?>\n{xml}\n'.encode()
 
 
-def _updated(data: Dataset, told: Disclosure) -> datetime:
+def _updated(data: Dataset, disclosure: Disclosure) -> datetime:
     """Return when a notice was last extended or released, or else when it was posted."""
-    later = notice_rows.later(data, told)
-    return later[-1].at if later else told.at
+    later = notice_rows.later(data, disclosure)
+    return later[-1].at if later else disclosure.at
 
 
-def _entry(root: Xml.Element, data: Dataset, told: Disclosure, updated: datetime) -> None:
+def _entry(root: Xml.Element, data: Dataset, disclosure: Disclosure, updated: datetime) -> None:
     """Append a notice to the Atom feed `root` as an entry element."""
-    address = f"{data.where.base}/notices/{told.facts['notice']}"
+    address = f"{data.where.base}/notices/{disclosure.facts['notice']}"
     entry = Xml.SubElement(root, "entry")
     _add(entry, "id", address)
-    _add(entry, "title", notice_rows.title(told))
-    _add(entry, "published", instant(told.at))
+    _add(entry, "title", notice_rows.title(disclosure))
+    _add(entry, "published", instant(disclosure.at))
     _add(entry, "updated", instant(updated))
     _add(entry, "link", rel="alternate", type="text/html", href=address)
-    _add(entry, "category", term=told.kind.removeprefix("notice."))
-    _add(entry, "summary", told.text)
+    _add(entry, "category", term=disclosure.kind.removeprefix("notice."))
+    _add(entry, "summary", disclosure.text)
 
 
 def _add(parent: Xml.Element, name: str, text: str = "", **attributes: str) -> None:
@@ -70,5 +70,5 @@ def _add(parent: Xml.Element, name: str, text: str = "", **attributes: str) -> N
 def _plain(text: str) -> str:
     """Return `text` without the characters that XML 1.0 forbids."""
     return "".join(
-        sign for sign in text if sign in "\t\n\r" or (ord(sign) >= 0x20 and ord(sign) not in (0xFFFE, 0xFFFF))
+        char for char in text if char in "\t\n\r" or (ord(char) >= 0x20 and ord(char) not in (0xFFFE, 0xFFFF))
     )

@@ -25,70 +25,72 @@ Lines = Iterator[tuple[str, str]]
 def notices(data: Dataset) -> bytes:
     """Return an iCalendar file with an all-day event spanning each notice period."""
     name = f"{data.where.name}公示期"  # zh only
-    return _calendar(data, name, (list(_notice(data, told)) for told in notice_rows.posted(data)))
+    return _calendar(data, name, (list(_notice(data, disclosure)) for disclosure in notice_rows.posted(data)))
 
 
 def sessions(data: Dataset) -> bytes:
     """Return an iCalendar file of all council sessions and forums, as last announced."""
     name = f"{data.where.name}居民议事会会议和协商会"  # zh only
-    return _calendar(data, name, (list(_meeting(data, told)) for told in _called(data).values()))
+    return _calendar(data, name, (list(_meeting(data, disclosure)) for disclosure in _called(data).values()))
 
 
 def session(data: Dataset, code: str) -> bytes | None:
     """Return an iCalendar file for one session or forum, or None if it was never announced."""
-    told = _called(data).get(code)
-    return None if told is None else _calendar(data, code, iter([list(_meeting(data, told))]))
+    disclosure = _called(data).get(code)
+    return None if disclosure is None else _calendar(data, code, iter([list(_meeting(data, disclosure))]))
 
 
 def is_called(data: Dataset, code: str) -> bool:
     """Return whether a session or forum with this code was ever announced."""
-    return any(told.about == code for told in data.of("session.called", "forum.called"))
+    return any(disclosure.about == code for disclosure in data.of("session.called", "forum.called"))
 
 
 def _called(data: Dataset) -> dict[str, Disclosure]:
     """Return the latest log entry announcing each council session and forum, by meeting code."""
     calls = data.of("session.called", "forum.called")
-    return {told.about: told for told in calls if "starts_at" in told.facts}
+    return {disclosure.about: disclosure for disclosure in calls if "starts_at" in disclosure.facts}
 
 
-def _notice(data: Dataset, told: Disclosure) -> Lines:
+def _notice(data: Dataset, disclosure: Disclosure) -> Lines:
     """Yield the iCalendar properties of a notice's period; nothing if it has none."""
-    ends = notice_rows.ends_at(data, told)
+    ends = notice_rows.ends_at(data, disclosure)
     if not ends:
         return
-    code, later = told.facts["notice"], notice_rows.later(data, told)
+    code, later = disclosure.facts["notice"], notice_rows.later(data, disclosure)
     yield "UID", _uid(data, code)
-    yield "DTSTAMP", _utc(later[-1].at if later else told.at)
-    yield "CREATED", _utc(told.at)
-    yield "LAST-MODIFIED", _utc(later[-1].at if later else told.at)
-    yield "SEQUENCE", str(sum(d.kind == "notice.extended" for d in later))
-    yield "DTSTART;VALUE=DATE", f"{local_day(told.at):%Y%m%d}"
+    yield "DTSTAMP", _utc(later[-1].at if later else disclosure.at)
+    yield "CREATED", _utc(disclosure.at)
+    yield "LAST-MODIFIED", _utc(later[-1].at if later else disclosure.at)
+    yield "SEQUENCE", str(sum(update.kind == "notice.extended" for update in later))
+    yield "DTSTART;VALUE=DATE", f"{local_day(disclosure.at):%Y%m%d}"
     yield "DTEND;VALUE=DATE", f"{local_day(ends):%Y%m%d}"
-    yield "SUMMARY", _text(f"{notice_rows.title(told)}（可以提出异议）")  # zh only
-    yield "DESCRIPTION", _text(told.text)
-    yield "CATEGORIES", _text(told.kind.removeprefix("notice."))
+    yield "SUMMARY", _text(f"{notice_rows.title(disclosure)}（可以提出异议）")  # zh only
+    yield "DESCRIPTION", _text(disclosure.text)
+    yield "CATEGORIES", _text(disclosure.kind.removeprefix("notice."))
     yield "URL", f"{data.where.base}/notices/{code}"
     yield "TRANSP", "TRANSPARENT"
 
 
-def _meeting(data: Dataset, told: Disclosure) -> Lines:
-    """Yield the iCalendar properties of the session or forum that `told` announced."""
-    kind = told.kind.partition(".")[0]
-    after = [d for d in data.of(*TOLD_BY[kind]) if d.about == told.about]
-    last = after[-1]
-    items = [i for d in after[after.index(told) :] for i in d.facts.get("agenda", ())]
+def _meeting(data: Dataset, disclosure: Disclosure) -> Lines:
+    """Yield the iCalendar properties of the session or forum that `disclosure` announced."""
+    kind = disclosure.kind.partition(".")[0]
+    updates = [update for update in data.of(*TOLD_BY[kind]) if update.about == disclosure.about]
+    last = updates[-1]
+    items = [i for update in updates[updates.index(disclosure) :] for i in update.facts.get("agenda", ())]
     agenda = [f"{item.get('number')}. {item.get('text') or ''}" for item in items]
-    what = "居民议事会会议" if kind == "session" else f"协商会：{told.facts.get('topic') or ''}"  # zh only
-    yield "UID", _uid(data, told.about)
+    title = (
+        "居民议事会会议" if kind == "session" else f"协商会：{disclosure.facts.get('topic') or ''}"
+    )  # zh only
+    yield "UID", _uid(data, disclosure.about)
     yield "DTSTAMP", _utc(last.at)
-    yield "CREATED", _utc(after[0].at)
+    yield "CREATED", _utc(updates[0].at)
     yield "LAST-MODIFIED", _utc(last.at)
-    yield "SEQUENCE", str(len(after) - 1)
-    yield "DTSTART", _utc(datetime.fromisoformat(told.facts["starts_at"]))
-    yield "SUMMARY", _text(f"{what}（{data.where.name}）")  # zh only
-    yield "LOCATION", _text(told.facts.get("venue") or "")
-    yield "DESCRIPTION", _text("\n".join([told.text, *agenda]))
-    yield "URL", f"{data.where.base}/{kind}s/{told.about}"
+    yield "SEQUENCE", str(len(updates) - 1)
+    yield "DTSTART", _utc(datetime.fromisoformat(disclosure.facts["starts_at"]))
+    yield "SUMMARY", _text(f"{title}（{data.where.name}）")  # zh only
+    yield "LOCATION", _text(disclosure.facts.get("venue") or "")
+    yield "DESCRIPTION", _text("\n".join([disclosure.text, *agenda]))
+    yield "URL", f"{data.where.base}/{kind}s/{disclosure.about}"
     yield "STATUS", "CANCELLED" if last.kind == f"{kind}.cancelled" else "CONFIRMED"
 
 
@@ -129,12 +131,12 @@ def _folded(lines: Sequence[tuple[str, str]]) -> bytes:
     """Encode (name, value) pairs as iCalendar lines, folded at `OCTETS` bytes."""
     out = bytearray()
     for name, value in lines:
-        left, space = f"{name}:{value}".encode(), OCTETS
-        while len(left) > space:
+        remaining, space = f"{name}:{value}".encode(), OCTETS
+        while len(remaining) > space:
             cut = space
-            while left[cut] & 0xC0 == 0x80:  # do not split a UTF-8 character
+            while remaining[cut] & 0xC0 == 0x80:  # do not split a UTF-8 character
                 cut -= 1
-            out += left[:cut] + b"\r\n "
-            left, space = left[cut:], OCTETS - 1
-        out += left + b"\r\n"
+            out += remaining[:cut] + b"\r\n "
+            remaining, space = remaining[cut:], OCTETS - 1
+        out += remaining + b"\r\n"
     return bytes(out)

@@ -27,10 +27,10 @@ def parts() -> dict[str, int]:
     """
     notices = db.session.scalar(select(func.max(Notice.id))) or 0
     subjects = db.session.scalar(select(func.max(SubjectRow.id))) or 0
-    found = {"subjects": subjects // PART + 1, "notices": notices // PART + 1}
+    counts = {"subjects": subjects // PART + 1, "notices": notices // PART + 1}
     for code, size in db.session.execute(select(Log.code, Log.size)):
-        found[f"disclosures-{code}"] = max(size - 1, 0) // PART + 1
-    return found
+        counts[f"disclosures-{code}"] = max(size - 1, 0) // PART + 1
+    return counts
 
 
 def filled() -> list[str]:
@@ -47,10 +47,10 @@ def _firsts(key: InstrumentedAttribute[int]) -> Select[int]:
 
     Each range is one sitemap file.
     """
-    found = select(func.min(key).label("first")).cte(recursive=True)
-    beyond = select(func.min(key)).where(key >= (found.c.first // PART + 1) * PART)
-    found = found.union_all(select(beyond.scalar_subquery()).where(found.c.first.is_not(None)))
-    return select(found.c.first).where(found.c.first.is_not(None)).order_by(found.c.first)
+    first_ids = select(func.min(key).label("first")).cte(recursive=True)
+    beyond = select(func.min(key)).where(key >= (first_ids.c.first // PART + 1) * PART)
+    first_ids = first_ids.union_all(select(beyond.scalar_subquery()).where(first_ids.c.first.is_not(None)))
+    return select(first_ids.c.first).where(first_ids.c.first.is_not(None)).order_by(first_ids.c.first)
 
 
 def subjects(part: int) -> list[tuple[str, str, datetime]]:
@@ -86,13 +86,15 @@ def disclosures(log: str, part: int) -> list[tuple[int, datetime]]:
 
 def cycles() -> list[tuple[str, Slug]]:
     """Return (area code, year) of each cycle that has log entries, in one query."""
-    told = select(LogEntry.log_id).where(LogEntry.subject_kind == "cycle", LogEntry.subject_id == Cycle.id)
+    log_entries = select(LogEntry.log_id).where(
+        LogEntry.subject_kind == "cycle", LogEntry.subject_id == Cycle.id
+    )
     query = (
         select(Place.code, Cycle.year, Cycle.batch)
         .select_from(Cycle)
         .join(SubjectRow, SubjectRow.id == Cycle.id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .where(told.exists())
+        .where(log_entries.exists())
         .order_by(Place.code, Cycle.year, Cycle.batch)
     )
     return [(row[0], make_slug(row[1], row[2])) for row in db.session.execute(query)]

@@ -43,9 +43,9 @@ def sitemap_part(name: str) -> Any:
     """Serve one sitemap part: the general pages, or one kind of page within an id range."""
     if name == "pages":
         return _xml("urlset", "url", _pages())
-    kind, _dash, typed = name.rpartition("-")
-    part, known = parse_integer(typed), sitemap_queries.parts()
-    require(part is not None and part < known.get(kind, 0), NO_FILE)
+    kind, _dash, part_text = name.rpartition("-")
+    part, part_counts = parse_integer(part_text), sitemap_queries.parts()
+    require(part is not None and part < part_counts.get(kind, 0), NO_FILE)
     assert part is not None
     return _xml("urlset", "url", _of(kind, part))
 
@@ -69,8 +69,8 @@ def _pages() -> Iterable[Address]:
 def _of(kind: str, part: int) -> Iterable[Address]:
     """Yield (URL, last modified) for the pages in one sitemap part of `kind`."""
     if kind == "subjects":
-        for of, code, at in sitemap_queries.subjects(part):
-            yield url_for(SUBJECTS[of], code=code), at
+        for subject_kind, code, at in sitemap_queries.subjects(part):
+            yield url_for(SUBJECTS[subject_kind], code=code), at
     elif kind == "notices":
         for code, at in sitemap_queries.notices(part):
             yield url_for("notices.notice", code=code), at
@@ -80,15 +80,15 @@ def _of(kind: str, part: int) -> Iterable[Address]:
             yield url_for("notices.disclosure", log=log, index=index), at
 
 
-def _xml(root_name: str, each: str, addresses: Iterable[Address]) -> Response:
-    """Return a cacheable sitemap XML response with one `each` element per URL."""
+def _xml(root_name: str, element_name: str, addresses: Iterable[Address]) -> Response:
+    """Return a cacheable sitemap XML response with one `element_name` element per URL."""
     base: str = current_app.extensions["settings"].base_url.rstrip("/")
     root = Xml.Element(root_name, {"xmlns": NAMESPACE})
     for address, at in addresses:
-        one = Xml.SubElement(root, each)
-        Xml.SubElement(one, "loc").text = base + address
+        element = Xml.SubElement(root, element_name)
+        Xml.SubElement(element, "loc").text = base + address
         if at is not None:
-            Xml.SubElement(one, "lastmod").text = instant(at)
+            Xml.SubElement(element, "lastmod").text = instant(at)
     body = '<?xml version="1.0" encoding="utf-8"?>\n' + Xml.tostring(root, encoding="unicode")
     response = Response(body, content_type="application/xml; charset=utf-8")
     response.cache_control.public = True

@@ -47,11 +47,11 @@ def forum_calendar(code: str) -> Any:
 
 def _meeting(code: str) -> Any:
     """Return the iCalendar response for the session or forum with this code."""
-    one = kept.meeting(places.place("-".join(code.split("-")[:-2])), code)
-    return answering.answer(one.body, one.sha256, one.at, f"{code}.ics")
+    file = kept.meeting(places.place("-".join(code.split("-")[:-2])), code)
+    return answering.answer(file.body, file.sha256, file.at, f"{code}.ics")
 
 
 def _sent(place: str, name: str) -> Any:
     """Return the response for an area's feed or calendar file `name`."""
-    one = kept.feed(places.place(place), name)
-    return answering.answer(one.body, one.sha256, one.at, name)
+    file = kept.feed(places.place(place), name)
+    return answering.answer(file.body, file.sha256, file.at, name)

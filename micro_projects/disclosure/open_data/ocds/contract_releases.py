@@ -16,88 +16,101 @@ Json = dict[str, Any]
 Maker = Callable[[Where, ProjectHistory, Disclosure], Json | None]
 
 
-def _contract(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a contract's signing, or None if the log entry `told` signed none."""
-    signed = life.contract
-    if signed is None or signed.seen is not told:
+def _contract(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+    """Return the OCDS release for a contract's signing, or None if the log entry `entry` signed none."""
+    signed_contract = history.contract
+    if signed_contract is None or signed_contract.seen is not entry:
         return None
-    facts = told.facts
+    facts = entry.facts
     contract = {
-        **_reference(life, signed),
-        "title": life.title,
+        **_reference(history, signed_contract),
+        "title": history.title,
         "description": facts["number"],
         "status": "active",
         "period": {"startDate": midnight(facts["starts_on"]), "endDate": last_second(facts["ends_on"])},
         "value": amount(facts["amount"]),
         "dateSigned": midnight(facts["signed_on"]),
-        "documents": [parts.document(where, told, "contractSummary", facts["number"])],
+        "documents": [parts.document(scope, entry, "contractSummary", facts["number"])],
         "implementation": {
             "milestones": [
                 {
-                    "id": str(m.number),
-                    "title": m.plan["title"],
+                    "id": str(milestone.number),
+                    "title": milestone.plan["title"],
                     "type": "delivery",
-                    "description": m.plan["evidence"],
-                    "dueDate": last_second(m.plan["due_on"]),
+                    "description": milestone.plan["evidence"],
+                    "dueDate": last_second(milestone.plan["due_on"]),
                     "status": "scheduled",
                 }
-                for m in signed.milestones
+                for milestone in signed_contract.milestones
             ]
         },
     }
-    award: Json = {"id": parts.award_id(life, signed.award), "status": "active"}
-    party = parts.firm_party(signed.firm, "tenderer", "supplier", "payee")
-    made: Json = {"tag": ["contract"], "contracts": [contract], "parties": [parts.office_party(where), party]}
+    award: Json = {"id": parts.award_id(history, signed_contract.award), "status": "active"}
+    party = parts.firm_party(signed_contract.firm, "tenderer", "supplier", "payee")
+    release: Json = {
+        "tag": ["contract"],
+        "contracts": [contract],
+        "parties": [parts.office_party(scope), party],
+    }
     if "method" in facts:  # a small purchase has no earlier tender or award release
         party["roles"].remove("tenderer")
-        award |= {"value": amount(facts["amount"]), "suppliers": [parts.firm(signed.firm)]}
-        made["tender"] = {"id": parts.tender_id(life), "status": "complete", "procurementMethod": "direct"}
-    return made | ({"awards": [award]} if signed.award else {})
+        award |= {"value": amount(facts["amount"]), "suppliers": [parts.firm(signed_contract.firm)]}
+        release["tender"] = {
+            "id": parts.tender_id(history),
+            "status": "complete",
+            "procurementMethod": "direct",
+        }
+    return release | ({"awards": [award]} if signed_contract.award else {})
 
 
-def _reference(life: ProjectHistory, contract: Contract) -> Json:
+def _reference(history: ProjectHistory, contract: Contract) -> Json:
     """Return the OCDS contract and award ids that identify a contract in a release."""
     return {
-        "id": parts.contract_id(life, contract),
-        "awardID": parts.award_id(life, contract.award),
+        "id": parts.contract_id(history, contract),
+        "awardID": parts.award_id(history, contract.award),
     }
 
 
-def _transaction(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a payment, reversal or reclaim, or None if the log entry `told` made no contract
+def _transaction(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+    """Return the OCDS release for a payment, reversal or reclaim, or None if the log entry `entry` made no contract
     transaction.
     """
-    made = life.transactions[-1] if life.transactions else None
-    if made is None or made.seen is not told or made.contract is None:
+    latest = history.transactions[-1] if history.transactions else None
+    if latest is None or latest.seen is not entry or latest.contract is None:
         return None
-    transaction = parts.transaction(where, made) | {"uri": parts.page(where, told)}
-    one = _reference(life, made.contract) | {"implementation": {"transactions": [transaction]}}
-    payee = parts.firm_party(made.firm, "payee")
-    return {"tag": ["implementation"], "contracts": [one], "parties": [parts.office_party(where), payee]}
+    transaction = parts.transaction(scope, latest) | {"uri": parts.page(scope, entry)}
+    contract = _reference(history, latest.contract) | {"implementation": {"transactions": [transaction]}}
+    payee = parts.firm_party(latest.firm, "payee")
+    return {"tag": ["implementation"], "contracts": [contract], "parties": [parts.office_party(scope), payee]}
 
 
-def _milestone(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _milestone(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release that marks a milestone as met, or None if it is unknown."""
-    contract, number = life.contract, told.facts.get("milestone")
+    contract, number = history.contract, entry.facts.get("milestone")
     if contract is None or number is None:
         return None
-    met = {"id": str(number), "status": "met", "dateMet": instant(told.at), "dateModified": instant(told.at)}
-    return _progress(life, contract, {"milestones": [met]})
+    met = {
+        "id": str(number),
+        "status": "met",
+        "dateMet": instant(entry.at),
+        "dateModified": instant(entry.at),
+    }
+    return _progress(history, contract, {"milestones": [met]})
 
 
-def _sent_back(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _sent_back(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release that marks a rejected milestone as not met, or None if it is unknown."""
-    contract, number = life.contract, told.facts.get("milestone")
+    contract, number = history.contract, entry.facts.get("milestone")
     if contract is None or number is None:
         return None
-    missed = {"id": str(number), "status": "notMet", "dateModified": instant(told.at)}
-    return _progress(life, contract, {"milestones": [missed]})
+    missed = {"id": str(number), "status": "notMet", "dateModified": instant(entry.at)}
+    return _progress(history, contract, {"milestones": [missed]})
 
 
-def _progress(life: ProjectHistory, contract: Contract, implementation: Json) -> Json:
+def _progress(history: ProjectHistory, contract: Contract, implementation: Json) -> Json:
     """Return an OCDS `implementationUpdate` release for a contract."""
-    one = _reference(life, contract) | {"implementation": implementation}
-    return {"tag": ["implementationUpdate"], "contracts": [one]}
+    contract_update = _reference(history, contract) | {"implementation": implementation}
+    return {"tag": ["implementationUpdate"], "contracts": [contract_update]}
 
 
 def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
@@ -108,7 +121,7 @@ def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
     change = contract.changes[-1] if contract and contract.changes else None
     if contract is None or change is None or change.seen is not told:
         return None
-    told_as = {
+    amendment_fields = {
         "id": f"{parts.contract_id(life, contract)}-{change.id}",
         "date": instant(told.at),
         "description": told.text,
@@ -120,50 +133,56 @@ def amendment(where: Where, life: ProjectHistory, told: Disclosure) -> Json | No
             "startDate": midnight(contract.seen.facts["starts_on"]),
             "endDate": last_second(contract.ends_on.isoformat()),
         },
-        "amendments": [told_as | ({"rationale": change.why} if change.why else {})],
+        "amendments": [amendment_fields | ({"rationale": change.why} if change.why else {})],
     }
-    left = [m for m in contract.milestones if m.verified is None]
-    if left and change.days and life.undoes:
-        due = [{"id": str(m.number), "dueDate": last_second(m.due_on.isoformat())} for m in left]
+    unverified = [milestone for milestone in contract.milestones if milestone.verified is None]
+    if unverified and change.days and life.undoes:
+        due = [
+            {"id": str(milestone.number), "dueDate": last_second(milestone.due_on.isoformat())}
+            for milestone in unverified
+        ]
         amended["implementation"] = {"milestones": due}
     return {"tag": ["contractAmendment"], "contracts": [amended]}
 
 
-def _accepted(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _accepted(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release that adds a completion certificate, or None if there is no contract."""
-    if life.contract is None:
+    if history.contract is None:
         return None
-    done = parts.document(where, told, "completionCertificate", told.facts.get("notice", ""))
-    return _progress(life, life.contract, {"documents": [done]})
+    certificate = parts.document(scope, entry, "completionCertificate", entry.facts.get("notice", ""))
+    return _progress(history, history.contract, {"documents": [certificate]})
 
 
-def _moved(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _moved(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the release for a stage change that voids an acceptance or ends a contract, or None.
 
     OCDS cannot remove documents, so voided acceptance notices lose their type and state the reason.
     """
-    if life.contract is None or not (life.undoes and voids_acceptance(told)):
-        return ended(where, life, told)
-    since = takewhile(lambda one: not voids_acceptance(one), reversed(life.seen[:-1]))
-    void = [
-        {"id": one.id, "documentType": None, "description": told.text}
-        for one in since
-        if one.kind == "notice.E3"
+    if history.contract is None or not (history.undoes and voids_acceptance(entry)):
+        return ended(scope, history, entry)
+    recent_entries = takewhile(lambda earlier: not voids_acceptance(earlier), reversed(history.seen[:-1]))
+    voided_documents = [
+        {"id": earlier.id, "documentType": None, "description": entry.text}
+        for earlier in recent_entries
+        if earlier.kind == "notice.E3"
     ]
-    return _progress(life, life.contract, {"documents": void}) if void else None
+    return _progress(history, history.contract, {"documents": voided_documents}) if voided_documents else None
 
 
 def ended(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
     """Return the OCDS release for a contract's completion, replacement or termination; None if the log entry `told`
     ended none.
     """
-    one = next((c for c in life.contracts if c.ended is told), None)
-    if one is None:
+    ended_contract = next((candidate for candidate in life.contracts if candidate.ended is told), None)
+    if ended_contract is None:
         return None
-    contract = _reference(life, one) | {"status": "terminated"}
-    undone = [m for m in one.milestones if m.dropped]
-    if undone:
-        missed = [{"id": str(m.number), "status": "notMet", "dateModified": instant(told.at)} for m in undone]
+    contract = _reference(life, ended_contract) | {"status": "terminated"}
+    dropped = [milestone for milestone in ended_contract.milestones if milestone.dropped]
+    if dropped:
+        missed = [
+            {"id": str(milestone.number), "status": "notMet", "dateModified": instant(told.at)}
+            for milestone in dropped
+        ]
         contract["implementation"] = {"milestones": missed}
     if told.kind == "notice.E4":
         contract["documents"] = [parts.document(where, told, "finalAudit", told.facts.get("notice", ""))]

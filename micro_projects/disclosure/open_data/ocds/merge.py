@@ -47,13 +47,13 @@ def _by_id(name: str, value: object) -> bool:
     return (
         name not in _WHOLE
         and isinstance(value, list)
-        and all(isinstance(one, dict) and "id" in one for one in value)
+        and all(isinstance(item, dict) and "id" in item for item in value)
     )
 
 
 def _merged(old: list[Json], new: list[Json]) -> list[Json]:
     """Merge two lists of objects by `id` and return the result."""
-    kept = {one["id"]: one for one in old}
-    for one in new:
-        _merge(kept.setdefault(one["id"], {}), one)
-    return list(kept.values())
+    by_id = {item["id"]: item for item in old}
+    for item in new:
+        _merge(by_id.setdefault(item["id"], {}), item)
+    return list(by_id.values())

@@ -38,8 +38,12 @@ NATURE = {"works": "construction"}
 
 def projects(data: Dataset) -> bytes | None:
     """Return the OC4IDS project package as JSON, or None if no project is funded (empty packages are invalid)."""
-    lives = [life for life in data.lives.values() if data.is_mine(life.code) and life.approved is not None]
-    if not lives:
+    histories = [
+        history
+        for history in data.lives.values()
+        if data.is_mine(history.code) and history.approved is not None
+    ]
+    if not histories:
         return None
     package = {
         "uri": f"{data.where.folder}/oc4ids.json",
@@ -48,130 +52,137 @@ def projects(data: Dataset) -> bytes | None:
         "publisher": {"name": data.where.office_name, "uri": data.where.base},
         "license": LICENCE.url,
         "publicationPolicy": f"{data.where.base}/open-data",
-        "projects": [_project(data, life) for life in lives],
+        "projects": [_project(data, history) for history in histories],
     }
     return as_json(package)
 
 
-def _project(data: Dataset, life: ProjectHistory) -> Json:
+def _project(data: Dataset, history: ProjectHistory) -> Json:
     """Return the OC4IDS object for one project."""
-    text, where = data.texts.get(life.code, {}), data.where
-    assert life.approved is not None
-    budget: Json = {"approvalDate": instant(life.approved.at)}
-    if life.approved_fen is not None:
-        whole, lines, _ = parts.budget(where, life, "sourceParty")
-        budget["amount"] = amount(whole)
+    text, scope = data.texts.get(history.code, {}), data.where
+    assert history.approved is not None
+    budget: Json = {"approvalDate": instant(history.approved.at)}
+    if history.approved_fen is not None:
+        total_fen, lines, _ = parts.budget(scope, history, "sourceParty")
+        budget["amount"] = amount(total_fen)
         if lines:
             budget["budgetBreakdowns"] = [{"id": "sources", "budgetBreakdown": lines}]
     return _full(
         {
-            "id": parts.project_id(life.code),
-            "identifiers": [{"id": life.code, "scheme": where.base}],
-            "updated": instant(life.seen[-1].at),
+            "id": parts.project_id(history.code),
+            "identifiers": [{"id": history.code, "scheme": scope.base}],
+            "updated": instant(history.seen[-1].at),
             "language": "zh",
-            "publicAuthority": parts.office(where),
-            "title": life.title,
+            "publicAuthority": parts.office(scope),
+            "title": history.title,
             "description": text.get("wish"),
             "purpose": text.get("problem"),
-            "status": STATUS.get(life.stage),
+            "status": STATUS.get(history.stage),
             "budget": budget,
-            "locations": [{"id": "1", "description": life.location}] if life.location else None,
+            "locations": [{"id": "1", "description": history.location}] if history.location else None,
             "benefits": [{"description": text["beneficiaries"]}] if text.get("beneficiaries") else None,
-            "implementationPeriod": _period(life),
-            "parties": _parties(data, life),
-            "completion": _completion(data, life),
+            "implementationPeriod": _period(history),
+            "parties": _parties(data, history),
+            "completion": _completion(data, history),
             "documents": [
-                parts.document(where, told, kind, told.facts.get("notice", ""))
-                for told, kind in (
-                    (life.acceptance, "completionCertificate"),
-                    (life.settlement, "finalAudit"),
+                parts.document(scope, entry, kind, entry.facts.get("notice", ""))
+                for entry, kind in (
+                    (history.acceptance, "completionCertificate"),
+                    (history.settlement, "finalAudit"),
                 )
-                if told is not None
+                if entry is not None
             ],
-            "contractingProcesses": [_process(data, life)],
+            "contractingProcesses": [_process(data, history)],
         }
     )
 
 
 def _full(value: Json) -> Json:
     """Return the dict without its empty values, which OC4IDS does not allow."""
-    return {name: one for name, one in value.items() if one not in (None, "", [], {})}
+    return {name: item for name, item in value.items() if item not in (None, "", [], {})}
 
 
-def _period(life: ProjectHistory) -> Json | None:
+def _period(history: ProjectHistory) -> Json | None:
     """Return a project's implementation period, from its first contract to its latest; None without one."""
-    if life.contract is None:
+    if history.contract is None:
         return None
-    first = life.contracts[0].seen.facts["starts_on"]
-    return {"startDate": midnight(first), "endDate": last_second(life.contract.ends_on.isoformat())}
+    first = history.contracts[0].seen.facts["starts_on"]
+    return {"startDate": midnight(first), "endDate": last_second(history.contract.ends_on.isoformat())}
 
 
-def _parties(data: Dataset, life: ProjectHistory) -> list[Json]:
+def _parties(data: Dataset, history: ProjectHistory) -> list[Json]:
     """Return a project's OC4IDS parties: the sub-district office, contractors and funders."""
-    _, _, funders = parts.budget(data.where, life, "sourceParty")
+    _, _, funders = parts.budget(data.where, history, "sourceParty")
     roles = ["publicAuthority", "buyer", "procuringEntity", "payer", *(["sourceParty"] if funders else [])]
     office = parts.office_party(data.where) | {"roles": roles}
-    firms = {c.firm["credit_code"]: c.firm for c in life.contracts}
-    if life.award is not None:
-        firms[life.award.firm["credit_code"]] = life.award.firm
-    menders = [
-        {"credit_code": code, "name": name} for code, name in life.menders.items() if code not in firms
+    contractors = {contract.firm["credit_code"]: contract.firm for contract in history.contracts}
+    if history.award is not None:
+        contractors[history.award.firm["credit_code"]] = history.award.firm
+    repairers = [
+        {"credit_code": code, "name": name}
+        for code, name in history.menders.items()
+        if code not in contractors
     ]
     return [
         office,
-        *(parts.firm_party(firm, "supplier", "payee") for firm in firms.values()),
-        *(parts.firm_party(firm, "payee") for firm in menders),
+        *(parts.firm_party(contractor, "supplier", "payee") for contractor in contractors.values()),
+        *(parts.firm_party(contractor, "payee") for contractor in repairers),
         *funders[1:],
     ]
 
 
-def _completion(data: Dataset, life: ProjectHistory) -> Json | None:
+def _completion(data: Dataset, history: ProjectHistory) -> Json | None:
     """Return a project's OC4IDS completion details, or None if it has not been accepted."""
-    if life.acceptance is None:
+    if history.acceptance is None:
         return None
-    completion: Json = {"endDate": instant(life.acceptance.at), "finalScope": life.acceptance.text}
-    if life.settlement is not None:
+    completion: Json = {"endDate": instant(history.acceptance.at), "finalScope": history.acceptance.text}
+    if history.settlement is not None:
         completion |= {
-            "finalValueDetails": life.settlement.text,
-            "finalValue": _final_value(data, life, life.settlement.facts),
+            "finalValueDetails": history.settlement.text,
+            "finalValue": _final_value(data, history, history.settlement.facts),
         }
     return _full(completion)
 
 
-def _final_value(data: Dataset, life: ProjectHistory, settled: Mapping[str, Any]) -> Json | None:
+def _final_value(data: Dataset, history: ProjectHistory, settlement: Mapping[str, Any]) -> Json | None:
     """Return a project's final cost, paid or not, excluding advances owed back; None if the account is redacted."""
-    if life.exact and not settled:
+    if history.exact and not settlement:
         return None
-    owed = settled.get("owed", 0) if life.exact else 0
-    if life.exact and not (data.only_counted or data.with_advances):
-        owed -= life.owed_back_fen
-    return amount(settled.get("paid", 0) + settled.get("retention", 0) + owed)
+    owed = settlement.get("owed", 0) if history.exact else 0
+    if history.exact and not (data.only_counted or data.with_advances):
+        owed -= history.owed_back_fen
+    return amount(settlement.get("paid", 0) + settlement.get("retention", 0) + owed)
 
 
-def _process(data: Dataset, life: ProjectHistory) -> Json:
+def _process(data: Dataset, history: ProjectHistory) -> Json:
     """Return a project's OC4IDS contracting process, with links to its OCDS releases."""
-    releases = ocds_releases.of_project(data, life.code)
+    releases = ocds_releases.of_project(data, history.code)
     address = f"{data.where.folder}/ocds-releases.json"
     return {
-        "id": parts.ocid(life.code),
-        "summary": _summary(data, life),
+        "id": parts.ocid(history.code),
+        "summary": _summary(data, history),
         "releases": [
-            {"id": r["id"], "tag": r["tag"], "date": r["date"], "url": f"{address}#{r['id']}"}
-            for r in releases
+            {
+                "id": release["id"],
+                "tag": release["tag"],
+                "date": release["date"],
+                "url": f"{address}#{release['id']}",
+            }
+            for release in releases
         ],
     }
 
 
-def _summary(data: Dataset, life: ProjectHistory) -> Json:
+def _summary(data: Dataset, history: ProjectHistory) -> Json:
     """Return the OC4IDS summary of a project's tender, contract, payments and milestones."""
-    contract, nature = life.contract, NATURE.get(life.kind)
+    contract, nature = history.contract, NATURE.get(history.kind)
     summary = {
-        "ocid": parts.ocid(life.code),
+        "ocid": parts.ocid(history.code),
         "externalReference": contract.seen.facts["number"] if contract else None,
         "nature": [nature] if nature else None,
-        "title": life.title,
-        "status": _status(life),
-        "tender": _tender(data, life),
+        "title": history.title,
+        "status": _status(history),
+        "tender": _tender(data, history),
         "suppliers": [parts.firm(contract.firm)] if contract else None,
     }
     if contract is not None:
@@ -183,34 +194,41 @@ def _summary(data: Dataset, life: ProjectHistory) -> Json:
                 "endDate": last_second(facts["ends_on"]),
             },
             "modifications": _modifications(contract),
-            "transactions": [parts.transaction(data.where, one) for one in life.transactions if one.contract],
-            "milestones": [_milestone(life, m) for m in contract.milestones],
+            "transactions": [
+                parts.transaction(data.where, transaction)
+                for transaction in history.transactions
+                if transaction.contract
+            ],
+            "milestones": [_milestone(history, milestone) for milestone in contract.milestones],
         }
-    if life.settlement is not None:
-        summary["finalValue"] = _final_value(data, life, life.settlement.facts)
+    if history.settlement is not None:
+        summary["finalValue"] = _final_value(data, history, history.settlement.facts)
     return _full(summary)
 
 
-def _status(life: ProjectHistory) -> str:
+def _status(history: ProjectHistory) -> str:
     """Return a project's OC4IDS contracting status: `pre-award`, `active` or `closed`."""
-    if life.settlement is not None or life.terminated is not None:
+    if history.settlement is not None or history.terminated is not None:
         return "closed"
-    withheld = life.signed and life.contract is None and life.stage != "procuring"
-    return "active" if life.running is not None or withheld else "pre-award"
+    is_redacted = history.signed and history.contract is None and history.stage != "procuring"
+    return "active" if history.running is not None or is_redacted else "pre-award"
 
 
-def _tender(data: Dataset, life: ProjectHistory) -> Json | None:
+def _tender(data: Dataset, history: ProjectHistory) -> Json | None:
     """Return the OC4IDS tender details of a project's latest invitation to quote, or None."""
-    if not life.invitations:
+    if not history.invitations:
         return None
-    last = life.invitations[-1]
-    tender: Json = {"procurementMethod": "direct" if last.seen.facts.get("method") == "single" else "open"}
-    if life.approved_fen is not None:
-        tender["costEstimate"] = amount(life.public_fen + life.contributed_fen)
-    if last.opened is not None:
-        tender["numberOfTenderers"] = len(last.quotations)
+    invitation = history.invitations[-1]
+    tender: Json = {
+        "procurementMethod": "direct" if invitation.seen.facts.get("method") == "single" else "open"
+    }
+    if history.approved_fen is not None:
+        tender["costEstimate"] = amount(history.public_fen + history.contributed_fen)
+    if invitation.opened is not None:
+        tender["numberOfTenderers"] = len(invitation.quotations)
         tender["tenderers"] = [
-            parts.firm({"credit_code": q["contractor"], "name": q.get("name", "")}) for q in last.quotations
+            parts.firm({"credit_code": quotation["contractor"], "name": quotation.get("name", "")})
+            for quotation in invitation.quotations
         ]
     tender["procuringEntity"] = parts.office(data.where)
     return _full(tender)
@@ -218,28 +236,28 @@ def _tender(data: Dataset, life: ProjectHistory) -> Json | None:
 
 def _modifications(contract: Contract) -> list[Json]:
     """Return a contract's changes as OC4IDS modifications, with old and new values and end dates."""
-    made, value, days = [], contract.signed_fen, 0
+    modifications, value, days = [], contract.signed_fen, 0
     for change in contract.changes:
-        before, until = value, contract.last_day(days)
+        old_value, old_end = value, contract.last_day(days)
         value, days = value + change.fen, days + change.days
         kinds = (("value", change.fen), ("duration", change.days), ("scope", change.scope))
-        one = {
+        modification = {
             "id": change.id,
             "date": instant(change.seen.at),
             "description": change.seen.text,
             "rationale": change.why,
             "type": next((kind for kind, changed in kinds if changed), None),
             "releaseID": parts.release_id(change.seen),
-            "oldContractValue": amount(before),
+            "oldContractValue": amount(old_value),
             "newContractValue": amount(value),
-            "oldContractPeriod": {"endDate": last_second(until.isoformat())},
+            "oldContractPeriod": {"endDate": last_second(old_end.isoformat())},
             "newContractPeriod": {"endDate": last_second(contract.last_day(days).isoformat())},
         }
-        made.append(_full(one))
-    return made
+        modifications.append(_full(modification))
+    return modifications
 
 
-def _milestone(life: ProjectHistory, milestone: Milestone) -> Json:
+def _milestone(history: ProjectHistory, milestone: Milestone) -> Json:
     """Return a contract milestone as an OC4IDS object."""
     plan, verified = milestone.plan, milestone.verified
     return _full(
@@ -248,7 +266,7 @@ def _milestone(life: ProjectHistory, milestone: Milestone) -> Json:
             "title": plan["title"],
             "type": "delivery",
             "description": plan["evidence"],
-            "dueDate": last_second(milestone.due_on.isoformat() if life.undoes else plan["due_on"]),
+            "dueDate": last_second(milestone.due_on.isoformat() if history.undoes else plan["due_on"]),
             "status": "met" if verified else "notMet" if milestone.dropped else "scheduled",
             "dateMet": instant(verified.at) if verified else None,
             "value": amount(plan["amount"]),

@@ -38,24 +38,26 @@ def head(uri: str, base: str, publisher: str, newest: datetime) -> dict[str, Any
 
 def _package(data: Dataset, name: str) -> dict[str, Any]:
     """Return the OCDS package metadata for a cycle's file `name`."""
-    where = data.where
-    return head(f"{where.folder}/{name}", where.base, where.office_name, data.newest)
+    scope = data.where
+    return head(f"{scope.folder}/{name}", scope.base, scope.office_name, data.newest)
 
 
 def releases(data: Dataset) -> bytes | None:
     """Return a cycle's OCDS release package as JSON, or None if there are no releases (empty packages are invalid)."""
-    every = [release for _ocid, made in ocds_releases.every(data) for release in made]
-    if not every:
+    all_releases = [
+        release for _ocid, process_releases in ocds_releases.every(data) for release in process_releases
+    ]
+    if not all_releases:
         return None
-    return as_json(_package(data, "ocds-releases.json") | {"releases": every})
+    return as_json(_package(data, "ocds-releases.json") | {"releases": all_releases})
 
 
 def records(data: Dataset) -> bytes | None:
     """Return a cycle's OCDS record package as JSON, one record per project, or None if there are no releases."""
-    every = [
-        {"ocid": ocid, "releases": made, "compiledRelease": ocds_merge.compiled(made)}
-        for ocid, made in ocds_releases.every(data)
+    all_records = [
+        {"ocid": ocid, "releases": process_releases, "compiledRelease": ocds_merge.compiled(process_releases)}
+        for ocid, process_releases in ocds_releases.every(data)
     ]
-    if not every:
+    if not all_records:
         return None
-    return as_json(_package(data, "ocds-records.json") | {"records": every})
+    return as_json(_package(data, "ocds-records.json") | {"records": all_records})

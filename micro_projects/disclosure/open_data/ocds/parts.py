@@ -95,17 +95,19 @@ def budget(where: Where, life: ProjectHistory, role: str) -> tuple[int, list[Jso
 
     Both lists are empty if the project has only public money.
     """
-    whole = life.public_fen + life.contributed_fen
+    total_fen = life.public_fen + life.contributed_fen
     if not life.contributions:
-        return whole, [], []
+        return total_fen, [], []
     lines = [{"id": "public", "amount": amount(life.public_fen), "sourceParty": office(where)}]
     parties: list[Json] = [office(where) | {"roles": [role]}]
-    for one in life.contributions.values():
-        name = one.name or f"第{one.number}笔出资约定"  # zh only
-        source = {"id": f"{life.code}-P{one.number}", "name": name}
-        lines.append({"id": str(one.number), "amount": amount(one.fen), "sourceParty": source})
+    for contribution in life.contributions.values():
+        name = contribution.name or f"第{contribution.number}笔出资约定"  # zh only
+        source = {"id": f"{life.code}-P{contribution.number}", "name": name}
+        lines.append(
+            {"id": str(contribution.number), "amount": amount(contribution.fen), "sourceParty": source}
+        )
         parties.append(source | {"roles": [role]})
-    return whole, lines, parties
+    return total_fen, lines, parties
 
 
 def transaction(where: Where, made: Transaction) -> Json:

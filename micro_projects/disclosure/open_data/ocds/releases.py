@@ -25,221 +25,234 @@ def of_project(data: Dataset, code: str) -> list[Json]:
 
 def _made(data: Dataset, code: str) -> list[Json]:
     """Replay a project's log entries and return the OCDS (open contracting) releases that they produce."""
-    life, releases = data.born(code), []
+    history, releases = data.born(code), []
     roles: dict[str, list[str]] = {}
-    for told in data.lives[code].seen:
-        life.take(told)
-        maker = MAKERS.get(told.kind)
-        made = maker(data.where, life, told) if maker and life.approved is not None else None
-        if made is not None:
-            releases.append(_head(data.where, told) | made)
+    for entry in data.lives[code].seen:
+        history.take(entry)
+        builder = MAKERS.get(entry.kind)
+        release = builder(data.where, history, entry) if builder and history.approved is not None else None
+        if release is not None:
+            releases.append(_head(data.where, entry) | release)
             _keep_roles(releases[-1]["parties"], roles)
     return releases
 
 
-def _keep_roles(parties: list[Json], known: dict[str, list[str]]) -> None:
-    """Add each party's earlier roles from `known`, because OCDS merging replaces the list of roles."""
+def _keep_roles(parties: list[Json], earlier_roles: dict[str, list[str]]) -> None:
+    """Add each party's earlier roles from `earlier_roles`, because OCDS merging replaces the list of roles."""
     for party in parties:
-        party["roles"] = known[party["id"]] = list(
-            dict.fromkeys([*known.get(party["id"], []), *party["roles"]])
+        party["roles"] = earlier_roles[party["id"]] = list(
+            dict.fromkeys([*earlier_roles.get(party["id"], []), *party["roles"]])
         )
 
 
-def _head(where: Where, told: Disclosure) -> Json:
-    """Return the fields common to all OCDS releases (ids, date, buyer, parties) for the log entry `told`."""
+def _head(scope: Where, entry: Disclosure) -> Json:
+    """Return the fields common to all OCDS releases (ids, date, buyer, parties) for the log entry `entry`."""
     return {
-        "ocid": parts.ocid(told.about),
-        "id": parts.release_id(told),
-        "date": instant(told.at),
+        "ocid": parts.ocid(entry.about),
+        "id": parts.release_id(entry),
+        "date": instant(entry.at),
         "tag": [],
         "initiationType": "tender",
         "language": "zh",
-        "buyer": parts.office(where),
-        "parties": [parts.office_party(where)],
+        "buyer": parts.office(scope),
+        "parties": [parts.office_party(scope)],
     }
 
 
-def _also(where: Where, *firms: Json) -> list[Json]:
+def _also(scope: Where, *other_parties: Json) -> list[Json]:
     """Return an OCDS release's list of parties: the sub-district office followed by `firms`."""
-    return [parts.office_party(where), *firms]
+    return [parts.office_party(scope), *other_parties]
 
 
-def _planning(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _planning(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release stating a project's budget, or None if the amount is unknown."""
-    if life.approved_fen is None:
+    if history.approved_fen is None:
         return None
-    whole, lines, funders = parts.budget(where, life, "funder")
+    total_fen, lines, funders = parts.budget(scope, history, "funder")
     budget = {
-        "id": f"{where.place}-{where.year}",
-        "amount": amount(whole),
-        "project": life.title,
-        "projectID": parts.project_id(life.code),
-        "uri": f"{where.base}/projects/{life.code}",
+        "id": f"{scope.place}-{scope.year}",
+        "amount": amount(total_fen),
+        "project": history.title,
+        "projectID": parts.project_id(history.code),
+        "uri": f"{scope.base}/projects/{history.code}",
     }
     return {
-        "tag": ["planning" if told.kind == "money.commit" else "planningUpdate"],
+        "tag": ["planning" if entry.kind == "money.commit" else "planningUpdate"],
         "planning": {"budget": budget | ({"budgetBreakdown": lines} if lines else {})},
-        "parties": _also(where, *funders[1:]),
+        "parties": _also(scope, *funders[1:]),
     }
 
 
-def _imported(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _imported(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the first release of an imported project: its budget and any contract that it already had."""
-    made = _planning(where, life, told)
-    if made is None:
+    release = _planning(scope, history, entry)
+    if release is None:
         return None
-    made["planning"]["rationale"] = told.text
-    signed = ocds_contract_releases.MAKERS["money.contract"](where, life, told)
-    if signed is None:
-        return made | {"tag": ["planning"]}
+    release["planning"]["rationale"] = entry.text
+    contract_release = ocds_contract_releases.MAKERS["money.contract"](scope, history, entry)
+    if contract_release is None:
+        return release | {"tag": ["planning"]}
     # OCDS requires every contract to refer to an award.
-    award = {"id": parts.award_id(life, 0), "status": "active", "description": told.text}
-    return made | signed | {"tag": ["planning", "award", "contract"], "awards": [award]}
+    award = {"id": parts.award_id(history, 0), "status": "active", "description": entry.text}
+    return release | contract_release | {"tag": ["planning", "award", "contract"], "awards": [award]}
 
 
-def _tender(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _tender(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for an invitation to quote, or None if its facts are unavailable."""
-    invitation, facts = life.invitations[-1], told.facts
+    invitation, facts = history.invitations[-1], entry.facts
     if "opens_at" not in facts:
         return None
     single = facts.get("method") == "single"
     tender = {
-        "id": parts.tender_id(life),
-        "title": life.title,
+        "id": parts.tender_id(history),
+        "title": history.title,
         "description": facts.get("text", ""),
         "status": "active",
-        "procuringEntity": parts.office(where),
+        "procuringEntity": parts.office(scope),
         "procurementMethod": "direct" if single else "open",
         "procurementMethodDetails": "单一报价" if single else "公开邀请报价",  # zh only
-        "mainProcurementCategory": parts.CATEGORIES.get(life.kind),
-        "value": amount(life.public_fen + life.contributed_fen) if life.approved_fen is not None else None,
-        "tenderPeriod": {"startDate": instant(told.at), "endDate": instant(facts["opens_at"])},
-        "documents": [parts.document(where, told, "tenderNotice", _invited(life.code, invitation.number))],
+        "mainProcurementCategory": parts.CATEGORIES.get(history.kind),
+        "value": amount(history.public_fen + history.contributed_fen)
+        if history.approved_fen is not None
+        else None,
+        "tenderPeriod": {"startDate": instant(entry.at), "endDate": instant(facts["opens_at"])},
+        "documents": [
+            parts.document(scope, entry, "tenderNotice", _invited(history.code, invitation.number))
+        ],
     }
     return {"tag": ["tender" if invitation.number == 1 else "tenderAmendment"], "tender": _full(tender)}
 
 
 def _full(value: Json) -> Json:
     """Return the dict without its None and empty string values."""
-    return {name: one for name, one in value.items() if one not in (None, "")}
+    return {name: item for name, item in value.items() if item not in (None, "")}
 
 
-def _opened(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
+def _opened(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json:
     """Return the OCDS release that lists the bids when quotations are opened."""
-    quoted = life.invitations[-1].quotations if life.invitations else []
-    firms = [_quoting(q) for q in quoted]
+    quotations = history.invitations[-1].quotations if history.invitations else []
+    bidders = [_quoting(quotation) for quotation in quotations]
     bids = [
         {
-            "id": f"{parts.tender_id(life)}{life.invitations[-1].number}-{q['contractor']}",
+            "id": f"{parts.tender_id(history)}{history.invitations[-1].number}-{quotation['contractor']}",
             "status": "valid",
-            "date": instant(told.at),
-            "tenderers": [parts.firm(_quoting(q))],
-            "value": amount(q["fen"]),
+            "date": instant(entry.at),
+            "tenderers": [parts.firm(_quoting(quotation))],
+            "value": amount(quotation["fen"]),
         }
-        for q in quoted
+        for quotation in quotations
     ]
     tender = {
-        "id": parts.tender_id(life),
-        "status": "complete" if quoted else "unsuccessful",
+        "id": parts.tender_id(history),
+        "status": "complete" if quotations else "unsuccessful",
         # every invitation amends the same tender, so tenderers accumulate
-        "numberOfTenderers": len({q["contractor"] for one in life.invitations for q in one.quotations}),
-        "tenderers": [parts.firm(one) for one in firms],
+        "numberOfTenderers": len(
+            {
+                quotation["contractor"]
+                for invitation in history.invitations
+                for quotation in invitation.quotations
+            }
+        ),
+        "tenderers": [parts.firm(bidder) for bidder in bidders],
     }
     return {
         "tag": ["tenderUpdate"],
         "tender": tender,
         "bids": {"details": bids},
-        "parties": _also(where, *(parts.firm_party(one, "tenderer") for one in firms)),
+        "parties": _also(scope, *(parts.firm_party(bidder, "tenderer") for bidder in bidders)),
     }
 
 
-def _quoting(quoted: Json) -> dict[str, str]:
+def _quoting(quotation: Json) -> dict[str, str]:
     """Return the credit code and name of a quotation's bidder."""
-    return {"credit_code": quoted["contractor"], "name": quoted.get("name", "")}
+    return {"credit_code": quotation["contractor"], "name": quotation.get("name", "")}
 
 
-def _void(where: Where, life: ProjectHistory, told: Disclosure) -> Json:
+def _void(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json:
     """Return the OCDS release that cancels a project's tender. A new invitation to quote reactivates it."""
-    return {"tag": ["tenderCancellation"], "tender": {"id": parts.tender_id(life), "status": "cancelled"}}
+    return {"tag": ["tenderCancellation"], "tender": {"id": parts.tender_id(history), "status": "cancelled"}}
 
 
-def _varied(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _varied(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for a project variation, or None if it changes nothing in OCDS.
 
     It amends a running contract. Without one, extra money amends the budget and a scope change cancels the tender.
     """
-    if life.running is not None:
-        return ocds_contract_releases.amendment(where, life, told)
-    made = _planning(where, life, told) if told.facts.get("fen") else None
-    void = _void(where, life, told) if told.facts.get("scope") and life.invitations else None
-    return _both(made, void)
+    if history.running is not None:
+        return ocds_contract_releases.amendment(scope, history, entry)
+    release = _planning(scope, history, entry) if entry.facts.get("fen") else None
+    cancellation = _void(scope, history, entry) if entry.facts.get("scope") and history.invitations else None
+    return _both(release, cancellation)
 
 
-def _both(one: Json | None, other: Json | None) -> Json | None:
+def _both(first: Json | None, second: Json | None) -> Json | None:
     """Combine two partial OCDS releases and their tags. If one is None, return the other."""
-    if one is None or other is None:
-        return one or other
-    return one | other | {"tag": one["tag"] + other["tag"]}
+    if first is None or second is None:
+        return first or second
+    return first | second | {"tag": first["tag"] + second["tag"]}
 
 
-def _award(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release for a new or corrected award notice, or None if the log entry `told` made no award."""
-    made = life.award
-    if made is None or made.seen is not told:
+def _award(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+    """Return the OCDS release for a new or corrected award notice, or None if the log entry `entry` made no award."""
+    current_award = history.award
+    if current_award is None or current_award.seen is not entry:
         return None
     award = {
-        "id": parts.award_id(life, made.number),
-        "title": life.title,
-        "description": told.facts.get("reason", ""),
+        "id": parts.award_id(history, current_award.number),
+        "title": history.title,
+        "description": entry.facts.get("reason", ""),
         "status": "pending",
-        "date": instant(told.at),
-        "value": amount(made.fen),
-        "suppliers": [parts.firm(made.firm)],
-        "documents": [parts.document(where, told, "awardNotice", told.facts["notice"])],
+        "date": instant(entry.at),
+        "value": amount(current_award.fen),
+        "suppliers": [parts.firm(current_award.firm)],
+        "documents": [parts.document(scope, entry, "awardNotice", entry.facts["notice"])],
     }
-    first = sum(d.kind == "notice.E1" for d in life.seen) == 1
-    new = not made.corrected if life.exact else first or made.number > 1
+    is_first = sum(earlier.kind == "notice.E1" for earlier in history.seen) == 1
+    is_new = not current_award.corrected if history.exact else is_first or current_award.number > 1
     return {
-        "tag": ["award" if new else "awardUpdate"],
+        "tag": ["award" if is_new else "awardUpdate"],
         "awards": [_full(award)],
-        "parties": _also(where, parts.firm_party(made.firm, "tenderer", "supplier")),
+        "parties": _also(scope, parts.firm_party(current_award.firm, "tenderer", "supplier")),
     }
 
 
-def _released(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _released(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release that activates an award when its notice is released, or None for other notices."""
-    made = life.award
-    stands = made is not None and told.facts.get("notice") == made.seen.facts.get("notice", "")
-    if made is None or not stands:
+    award = history.award
+    is_award_notice = award is not None and entry.facts.get("notice") == award.seen.facts.get("notice", "")
+    if award is None or not is_award_notice:
         return None
-    return {"tag": ["awardUpdate"], "awards": [{"id": parts.award_id(life, made.number), "status": "active"}]}
+    return {
+        "tag": ["awardUpdate"],
+        "awards": [{"id": parts.award_id(history, award.number), "status": "active"}],
+    }
 
 
-def _award_fell(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
-    """Return the OCDS release that cancels an award, or None if the log entry `told` cancelled none."""
-    fallen = next((a for a in life.awards if a.cancelled is told), None)
-    if fallen is None:
+def _award_fell(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
+    """Return the OCDS release that cancels an award, or None if the log entry `entry` cancelled none."""
+    cancelled = next((candidate for candidate in history.awards if candidate.cancelled is entry), None)
+    if cancelled is None:
         return None
-    award = {"id": parts.award_id(life, fallen.number), "status": "cancelled"}
-    made = {"tag": ["awardCancellation"], "awards": [award]}
-    return _both(made, _void(where, life, told) if told.facts.get("outcome") == "procedure" else None)
+    award = {"id": parts.award_id(history, cancelled.number), "status": "cancelled"}
+    release = {"tag": ["awardCancellation"], "awards": [award]}
+    return _both(release, _void(scope, history, entry) if entry.facts.get("outcome") == "procedure" else None)
 
 
-def _terminated(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _terminated(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for a project's termination: it ends the running contract, or else cancels the award
     and tender.
     """
-    ended = ocds_contract_releases.ended(where, life, told)
-    return ended or _both(_award_fell(where, life, told), _void(where, life, told))
+    ended = ocds_contract_releases.ended(scope, history, entry)
+    return ended or _both(_award_fell(scope, history, entry), _void(scope, history, entry))
 
 
-def _struck(where: Where, life: ProjectHistory, told: Disclosure) -> Json | None:
+def _struck(scope: Where, history: ProjectHistory, entry: Disclosure) -> Json | None:
     """Return the OCDS release for a reversed ledger entry: a budget update for a contribution, otherwise a
     transaction. None if neither applies.
     """
-    if any(posting["from"] == "committed" for posting in told.facts.get("postings", ())):
-        return _planning(where, life, told)
-    return ocds_contract_releases.MAKERS["money.reclaim"](where, life, told)
+    if any(posting["from"] == "committed" for posting in entry.facts.get("postings", ())):
+        return _planning(scope, history, entry)
+    return ocds_contract_releases.MAKERS["money.reclaim"](scope, history, entry)
 
 
 MAKERS: dict[str, Maker] = {

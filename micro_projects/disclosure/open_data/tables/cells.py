@@ -35,7 +35,12 @@ def _dangerous(cell: str) -> bool:
         return False
     if cell[0] == MARK or cell[0] in _BREAKS:
         return True
-    seen = cell.lstrip()
-    while seen and unicodedata.category(seen[0]) in ("Cf", "Cc", "Zs", "Mn"):  # skip invisible characters
-        seen = seen[1:].lstrip()
-    return bool(seen) and seen[0] in FORMULA
+    visible = cell.lstrip()
+    while visible and unicodedata.category(visible[0]) in (
+        "Cf",
+        "Cc",
+        "Zs",
+        "Mn",
+    ):  # skip invisible characters
+        visible = visible[1:].lstrip()
+    return bool(visible) and visible[0] in FORMULA

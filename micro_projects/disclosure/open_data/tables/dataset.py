@@ -61,7 +61,7 @@ class Dataset:
     @cached_property
     def newest(self) -> datetime:
         """Return the time of the newest entry (the epoch if none). Files use this instead of the current time."""
-        return max((d.at for d in self.told), default=datetime.fromtimestamp(0, UTC))
+        return max((entry.at for entry in self.told), default=datetime.fromtimestamp(0, UTC))
 
     @property
     def as_of(self) -> date:
@@ -71,27 +71,27 @@ class Dataset:
     @cached_property
     def texts(self) -> dict[str, dict[str, Any]]:
         """Return each proposal's latest published text fields, by code."""
-        found: dict[str, dict[str, Any]] = {}
-        for told in self.told:
-            if told.kind in ("notice.D1", "notice.D2"):
-                for row in told.facts.get("proposals", ()):
-                    found.setdefault(row["proposal"], {}).update(row.get("text") or {})
-            elif told.kind == "notice.E8" and "kind" in told.facts:  # older entries lack these facts
-                found[told.facts["proposal"]] = {
-                    key: told.facts.get(key) for key in ("kind", "location", "wish")
+        texts: dict[str, dict[str, Any]] = {}
+        for entry in self.told:
+            if entry.kind in ("notice.D1", "notice.D2"):
+                for row in entry.facts.get("proposals", ()):
+                    texts.setdefault(row["proposal"], {}).update(row.get("text") or {})
+            elif entry.kind == "notice.E8" and "kind" in entry.facts:  # older entries lack these facts
+                texts[entry.facts["proposal"]] = {
+                    key: entry.facts.get(key) for key in ("kind", "location", "wish")
                 }
-        return found
+        return texts
 
     @cached_property
     def lives(self) -> dict[str, ProjectHistory]:
         """Return each project's history, replayed from its entries, by code in order of first appearance."""
-        found: dict[str, ProjectHistory] = {}
-        for told in self.told:
-            if told.about_kind == "project":
-                if told.about not in found:
-                    found[told.about] = self.born(told.about)
-                found[told.about].take(told)
-        return found
+        histories: dict[str, ProjectHistory] = {}
+        for entry in self.told:
+            if entry.about_kind == "project":
+                if entry.about not in histories:
+                    histories[entry.about] = self.born(entry.about)
+                histories[entry.about].take(entry)
+        return histories
 
     def born(self, code: str) -> ProjectHistory:
         """Return an empty history for a project, with the title, kind and location from its proposal."""
@@ -115,40 +115,40 @@ class Dataset:
         """Return the (project code, time) of each log entry recording the money left over when a contractor was
         replaced.
         """
-        return frozenset((one.about, one.at) for one in self.of("money.replace"))
+        return frozenset((entry.about, entry.at) for entry in self.of("money.replace"))
 
     @cached_property
     def _titles(self) -> dict[str, str]:
         """Return proposal titles by code from log entry summaries, as a fallback for proposals whose text is in no
         notice.
         """
-        return {d.about: d.named["title"] for d in reversed(self.told) if "title" in d.named}
+        return {entry.about: entry.named["title"] for entry in reversed(self.told) if "title" in entry.named}
 
     @cached_property
     def _by_notice(self) -> dict[str, list[Disclosure]]:
         """Return the entries that mention a notice, grouped by its code."""
-        found: dict[str, list[Disclosure]] = {}
-        for told in self.told:
-            if "notice" in told.facts:
-                found.setdefault(told.facts["notice"], []).append(told)
-        return found
+        entries_by_notice: dict[str, list[Disclosure]] = {}
+        for entry in self.told:
+            if "notice" in entry.facts:
+                entries_by_notice.setdefault(entry.facts["notice"], []).append(entry)
+        return entries_by_notice
 
     def of_notice(self, code: str, *kinds: str) -> list[Disclosure]:
         """Return the dataset's log entries of these kinds about the notice `code`, in log order."""
-        return [told for told in self._by_notice.get(code, ()) if told.kind in kinds]
+        return [entry for entry in self._by_notice.get(code, ()) if entry.kind in kinds]
 
     @cached_property
     def _by_kind(self) -> dict[str, list[int]]:
         """Return an index of the dataset's log entries: their list positions, grouped by entry kind."""
-        places: dict[str, list[int]] = {}
-        for place, told in enumerate(self.told):
-            places.setdefault(told.kind, []).append(place)
-        return places
+        positions: dict[str, list[int]] = {}
+        for position, entry in enumerate(self.told):
+            positions.setdefault(entry.kind, []).append(position)
+        return positions
 
     def of(self, *kinds: str) -> list[Disclosure]:
         """Return the dataset's log entries of these kinds, in log order."""
-        places = sorted(place for kind in kinds for place in self._by_kind.get(kind, ()))
-        return [self.told[place] for place in places]
+        positions = sorted(position for kind in kinds for position in self._by_kind.get(kind, ()))
+        return [self.told[position] for position in positions]
 
     @cached_property
     def releases(self) -> dict[str, list[dict[str, Any]]]:

@@ -54,7 +54,7 @@ class Table:
 def _read() -> dict[str, Table]:
     """Load the table definitions from `dictionary.toml`, by name."""
     with FILE.open("rb") as file:
-        told = tomllib.load(file)
+        definitions = tomllib.load(file)
     return {
         name: Table(
             name,
@@ -62,9 +62,9 @@ def _read() -> dict[str, Table]:
             table["en"],
             table["about_zh"],
             table["about_en"],
-            tuple(Column(column, *said) for column, said in table["columns"].items()),
+            tuple(Column(column, *fields) for column, fields in table["columns"].items()),
         )
-        for name, table in told.items()
+        for name, table in definitions.items()
     }
 
 

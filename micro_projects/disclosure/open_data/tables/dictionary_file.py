@@ -19,8 +19,8 @@ def as_csv() -> bytes:
     writer = csv.writer(out, lineterminator="\r\n")
     writer.writerow(HEADINGS)
     for table in TABLES.values():
-        for c in table.columns:
-            line = (table.name, c.name, c.type, c.unit, c.zh, c.en, c.source)
+        for column in table.columns:
+            line = (table.name, column.name, column.type, column.unit, column.zh, column.en, column.source)
             writer.writerow([harmless(cell) for cell in line])
     return (BOM + out.getvalue()).encode()
 
@@ -39,14 +39,14 @@ def as_object() -> bytes:
                     "about_en": table.about_en,
                     "columns": [
                         {
-                            "column": c.name,
-                            "type": c.type,
-                            "unit": c.unit or None,
-                            "meaning_zh": c.zh,
-                            "meaning_en": c.en,
-                            "source": c.source,
+                            "column": column.name,
+                            "type": column.type,
+                            "unit": column.unit or None,
+                            "meaning_zh": column.zh,
+                            "meaning_en": column.en,
+                            "source": column.source,
                         }
-                        for c in table.columns
+                        for column in table.columns
                     ],
                 }
                 for table in TABLES.values()

@@ -74,7 +74,7 @@ class ProjectHistory:
     @property
     def award(self) -> Award | None:
         """Return the latest award that was not cancelled, or None."""
-        return next((a for a in reversed(self.awards) if a.cancelled is None), None)
+        return next((award for award in reversed(self.awards) if award.cancelled is None), None)
 
     @property
     def contract(self) -> Contract | None:
@@ -94,19 +94,19 @@ class ProjectHistory:
     @property
     def contributed_fen(self) -> int:
         """Return the total contributed by partners and residents, in fen."""
-        return sum(one.fen for one in self.contributions.values())
+        return sum(contribution.fen for contribution in self.contributions.values())
 
     @property
     def paid_fen(self) -> int:
         """Return the total paid to contractors, net of refunds, in fen."""
-        return self.paid_before_fen + sum(one.fen for one in self.transactions)
+        return self.paid_before_fen + sum(transaction.fen for transaction in self.transactions)
 
     @property
     def retention_fen(self) -> int:
         """Return the retention money still held, in fen."""
-        standing = [p for p in self.payments if p.reversed is None]
-        return sum(p.withheld for p in standing) - sum(
-            p.paid for p in standing if p.seen.kind == "money.release_retention"
+        unreversed = [payment for payment in self.payments if payment.reversed is None]
+        return sum(payment.withheld for payment in unreversed) - sum(
+            payment.paid for payment in unreversed if payment.seen.kind == "money.release_retention"
         )
 
     def take(self, told: Disclosure) -> None:
@@ -121,305 +121,352 @@ class ProjectHistory:
             return  # a correction reposts the same acceptance
         if step := STEPS.get(told.kind):
             step(self, told)
-        became = (
+        new_stage = (
             told.facts.get("became")
             if told.kind in ("project.moved", "money.opening")
             else STAGES.get(told.kind)
         )
-        self.stage = became or self.stage
+        self.stage = new_stage or self.stage
 
 
-def _funded(life: ProjectHistory, told: Disclosure) -> None:
+def _funded(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a project's approval and the amount committed to it."""
-    life.approved = told
-    life.approved_fen = _moved(told, to="committed") if "postings" in told.facts else None
+    history.approved = entry
+    history.approved_fen = _moved(entry, to="committed") if "postings" in entry.facts else None
 
 
-def _imported(life: ProjectHistory, told: Disclosure) -> None:
+def _imported(history: ProjectHistory, entry: Disclosure) -> None:
     """Start the history of a project that began elsewhere. Earlier payments count as paid but are no transactions."""
-    _funded(life, told)
-    for line in told.facts.get("imported", ()):
-        life.kind, life.paid_before_fen = line["ledger_kind"], line.get("paid", 0)
-        life.approved_fen = max(line["budget"], line.get("contracted", 0))
-    if "amount" in told.facts:
-        _contracted(life, told)
+    _funded(history, entry)
+    for line in entry.facts.get("imported", ()):
+        history.kind, history.paid_before_fen = line["ledger_kind"], line.get("paid", 0)
+        history.approved_fen = max(line["budget"], line.get("contracted", 0))
+    if "amount" in entry.facts:
+        _contracted(history, entry)
 
 
-def _moved(told: Disclosure, *, to: str) -> int:
+def _moved(entry: Disclosure, *, to: str) -> int:
     """Return the total of a log entry's ledger postings into the account `to`, in fen."""
-    return sum(p["fen"] for p in told.facts.get("postings", ()) if p["to"] == to)
+    return sum(posting["fen"] for posting in entry.facts.get("postings", ()) if posting["to"] == to)
 
 
-def _contributed(life: ProjectHistory, told: Disclosure) -> None:
+def _contributed(history: ProjectHistory, entry: Disclosure) -> None:
     """Add a payment by a partner or residents to the project's contributions."""
-    facts = told.facts
+    facts = entry.facts
     if "number" in facts:
         number, name = facts["number"], facts.get("name", "")
-        one = life.contributions.setdefault(number, Contribution(number, name))
-        one.fen += _moved(told, to="committed")
+        contribution = history.contributions.setdefault(number, Contribution(number, name))
+        contribution.fen += _moved(entry, to="committed")
 
 
-def _invited(life: ProjectHistory, told: Disclosure) -> None:
+def _invited(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a new invitation to quote."""
-    life.invitations.append(Invitation(len(life.invitations) + 1, told))
+    history.invitations.append(Invitation(len(history.invitations) + 1, entry))
 
 
-def _opened(life: ProjectHistory, told: Disclosure) -> None:
-    """Record in a project's history that the log entry `told` opened the quotations of its latest invitation to
+def _opened(history: ProjectHistory, entry: Disclosure) -> None:
+    """Record in a project's history that the log entry `entry` opened the quotations of its latest invitation to
     quote.
     """
-    if life.invitations:
-        life.invitations[-1].opened = told
+    if history.invitations:
+        history.invitations[-1].opened = entry
 
 
-def _awarded(life: ProjectHistory, told: Disclosure) -> None:
-    """Add the contract award announced in the log entry `told` to a project's history, or correct the current
+def _awarded(history: ProjectHistory, entry: Disclosure) -> None:
+    """Add the contract award announced in the log entry `entry` to a project's history, or correct the current
     award.
     """
-    if "fen" not in told.facts:
+    if "fen" not in entry.facts:
         return
-    firm = dict(told.facts["contractor"])
-    corrected = life.award  # an upheld factual objection reposts the same award
+    contractor = dict(entry.facts["contractor"])
+    corrected = history.award  # an upheld factual objection reposts the same award
     if corrected is not None:
-        corrected.seen, corrected.fen, corrected.firm = told, told.facts["fen"], firm
+        corrected.seen, corrected.fen, corrected.firm = entry, entry.facts["fen"], contractor
         corrected.corrected = True
     else:
-        number = len(life.awards) + 1
-        life.awards.append(Award(number, told, told.facts["fen"], firm, invitation=len(life.invitations)))
+        number = len(history.awards) + 1
+        history.awards.append(
+            Award(number, entry, entry.facts["fen"], contractor, invitation=len(history.invitations))
+        )
 
 
-def _award_fell(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark the current contract award in a project's history, if any, as cancelled by the log entry `told`."""
-    if life.award is not None:
-        life.award.cancelled = told
+def _award_fell(history: ProjectHistory, entry: Disclosure) -> None:
+    """Mark the current contract award in a project's history, if any, as cancelled by the log entry `entry`."""
+    if history.award is not None:
+        history.award.cancelled = entry
 
 
-def _contracted(life: ProjectHistory, told: Disclosure) -> None:
+def _contracted(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a newly signed contract and its milestones."""
-    if "amount" in told.facts or life.exact:
-        life.signed += 1
-        if not (life.earlier or life.firms_mixed):  # verified progress belonged to the previous contractor
-            life.percent = None
-    if "amount" not in told.facts:
+    if "amount" in entry.facts or history.exact:
+        history.signed += 1
+        if not (
+            history.earlier or history.firms_mixed
+        ):  # verified progress belonged to the previous contractor
+            history.percent = None
+    if "amount" not in entry.facts:
         return
-    facts = told.facts
+    facts = entry.facts
     plan = [Milestone(n, dict(part)) for n, part in enumerate(facts["milestones"], 1)]
     if "method" in facts:  # a small purchase has no award notice
-        life.awards.append(Award(len(life.awards) + 1, told, facts["amount"], dict(facts["contractor"])))
-    award = life.award.number if life.award else 0
-    firm = dict(facts["contractor"])
-    life.contracts.append(Contract(life.signed, told, award, firm, facts["amount"], plan))
+        history.awards.append(
+            Award(len(history.awards) + 1, entry, facts["amount"], dict(facts["contractor"]))
+        )
+    award = history.award.number if history.award else 0
+    contractor = dict(facts["contractor"])
+    history.contracts.append(Contract(history.signed, entry, award, contractor, facts["amount"], plan))
 
 
-def _replaced(life: ProjectHistory, told: Disclosure) -> None:
+def _replaced(history: ProjectHistory, entry: Disclosure) -> None:
     """End the running contract and cancel its award, because the contractor was replaced."""
-    _ended(life, told)
-    _award_fell(life, told)
+    _ended(history, entry)
+    _award_fell(history, entry)
 
 
-def _ended(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark the running contract in a project's history as ended by the log entry `told`, dropping its unfinished
+def _ended(history: ProjectHistory, entry: Disclosure) -> None:
+    """Mark the running contract in a project's history as ended by the log entry `entry`, dropping its unfinished
     milestones if it ended early.
     """
-    if (contract := life.running) is not None:
-        contract.ended = told
-        known = all(one.facts for one in life.seen if one.kind == "project.milestone")
-        for milestone in _to_do(life, contract):
-            milestone.dropped = life.undoes and known and told.kind != "notice.E4"
+    if (contract := history.running) is not None:
+        contract.ended = entry
+        is_unredacted = all(earlier.facts for earlier in history.seen if earlier.kind == "project.milestone")
+        for milestone in _to_do(history, contract):
+            milestone.dropped = history.undoes and is_unredacted and entry.kind != "notice.E4"
 
 
-def _mending(life: ProjectHistory, told: Disclosure) -> None:
+def _mending(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the company engaged to make repairs in the contractor's place."""
-    if firm := told.facts.get("contractor"):
-        life.menders[firm["credit_code"]] = firm["name"]
+    if contractor := entry.facts.get("contractor"):
+        history.menders[contractor["credit_code"]] = contractor["name"]
 
 
-def _named(life: ProjectHistory, told: Disclosure) -> Contract | None:
-    """Return the project's contract whose number the log entry `told` states, or None."""
-    return next((one for one in life.contracts if one.number == told.facts["contract"]), None)
+def _named(history: ProjectHistory, entry: Disclosure) -> Contract | None:
+    """Return the project's contract whose number the log entry `entry` states, or None."""
+    return next(
+        (contract for contract in history.contracts if contract.number == entry.facts["contract"]), None
+    )
 
 
-def _paid(life: ProjectHistory, told: Disclosure) -> None:
+def _paid(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a payment and its transaction, working out which contract and company it belongs to."""
-    paid, withheld = _moved(told, to="paid"), _moved(told, to="retention")
-    issuer, contract = told.facts.get("invoice", {}).get("issuer"), life.contract
-    if "contract" in told.facts:
-        contract = _named(life, told)
-    elif told.facts.get("kind") != "mending" and not life.earlier:  # a replaced contractor can still be paid
-        other = contract if life.signed == len(life.contracts) else None
-        contract = next((c for c in reversed(life.contracts) if c.firm["credit_code"] == issuer), other)
-    firm = dict(contract.firm) if contract else {"credit_code": issuer} if issuer and life.signed else {}
-    if issuer in life.menders:
-        firm = {"credit_code": issuer, "name": life.menders[issuer]}
-    life.payments.append(Payment(told, contract, firm, told.facts.get("kind", ""), paid, withheld))
-    _transact(life, told, contract, firm, paid)
+    paid, withheld = _moved(entry, to="paid"), _moved(entry, to="retention")
+    issuer, contract = entry.facts.get("invoice", {}).get("issuer"), history.contract
+    if "contract" in entry.facts:
+        contract = _named(history, entry)
+    elif (
+        entry.facts.get("kind") != "mending" and not history.earlier
+    ):  # a replaced contractor can still be paid
+        fallback = contract if history.signed == len(history.contracts) else None
+        contract = next(
+            (
+                candidate
+                for candidate in reversed(history.contracts)
+                if candidate.firm["credit_code"] == issuer
+            ),
+            fallback,
+        )
+    contractor = (
+        dict(contract.firm) if contract else {"credit_code": issuer} if issuer and history.signed else {}
+    )
+    if issuer in history.menders:
+        contractor = {"credit_code": issuer, "name": history.menders[issuer]}
+    history.payments.append(Payment(entry, contract, contractor, entry.facts.get("kind", ""), paid, withheld))
+    _transact(history, entry, contract, contractor, paid)
 
 
 def _transact(
-    life: ProjectHistory, told: Disclosure, contract: Contract | None, firm: dict[str, str], fen: int
+    history: ProjectHistory,
+    entry: Disclosure,
+    contract: Contract | None,
+    contractor: dict[str, str],
+    fen: int,
 ) -> None:
     """Record a transfer of `fen` to a company, unless it is zero or the payee is unknown."""
-    if fen and (contract is not None or (firm and life.exact)):
-        life.transactions.append(Transaction(told, contract, firm, fen))
+    if fen and (contract is not None or (contractor and history.exact)):
+        history.transactions.append(Transaction(entry, contract, contractor, fen))
 
 
-def _reversed(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark the payment that the log entry `told` names as reversed in a project's history, and record the refund."""
-    number = told.facts.get("number")
-    for payment in life.payments:
+def _reversed(history: ProjectHistory, entry: Disclosure) -> None:
+    """Mark the payment that the log entry `entry` names as reversed in a project's history, and record the refund."""
+    number = entry.facts.get("number")
+    for payment in history.payments:
         if payment.seen.facts.get("number") == number and payment.reversed is None:
-            payment.reversed = told
-            _transact(life, told, payment.contract, payment.firm, -payment.paid)
+            payment.reversed = entry
+            _transact(history, entry, payment.contract, payment.firm, -payment.paid)
 
 
-def _milestone(life: ProjectHistory, number: int | None) -> Milestone | None:
+def _milestone(history: ProjectHistory, number: int | None) -> Milestone | None:
     """Return the latest contract's milestone with this number, or None."""
-    contract = life.contract
-    return next((m for m in contract.milestones if m.number == number), None) if contract else None
+    contract = history.contract
+    return (
+        next((milestone for milestone in contract.milestones if milestone.number == number), None)
+        if contract
+        else None
+    )
 
 
-def _verified(life: ProjectHistory, told: Disclosure) -> None:
+def _verified(history: ProjectHistory, entry: Disclosure) -> None:
     """Record a milestone as verified and update the project's progress."""
-    life.percent = told.facts.get("percent", life.percent)
-    if (milestone := _milestone(life, told.facts.get("milestone"))) is not None:
-        milestone.verified = told
+    history.percent = entry.facts.get("percent", history.percent)
+    if (milestone := _milestone(history, entry.facts.get("milestone"))) is not None:
+        milestone.verified = entry
 
 
-def _sent_back(life: ProjectHistory, told: Disclosure) -> None:
-    """Count one more rejection, in a project's history, of the contract milestone that the log entry `told` names."""
-    if (milestone := _milestone(life, told.facts.get("milestone"))) is not None:
+def _sent_back(history: ProjectHistory, entry: Disclosure) -> None:
+    """Count one more rejection, in a project's history, of the contract milestone that the log entry `entry` names."""
+    if (milestone := _milestone(history, entry.facts.get("milestone"))) is not None:
         milestone.returned += 1
 
 
-def _variation(life: ProjectHistory, told: Disclosure) -> Variation | None:
-    """Return the project's contract variation whose number the log entry `told` states, or None."""
-    number = told.facts.get("number")
-    return next((v for v in life.variations if v.number == number), None)
+def _variation(history: ProjectHistory, entry: Disclosure) -> Variation | None:
+    """Return the project's contract variation whose number the log entry `entry` states, or None."""
+    number = entry.facts.get("number")
+    return next((variation for variation in history.variations if variation.number == number), None)
 
 
-def _vary(life: ProjectHistory, told: Disclosure) -> None:
-    """Add the contract variation proposed in the log entry `told` to a project's history, unless it is already
+def _vary(history: ProjectHistory, entry: Disclosure) -> None:
+    """Add the contract variation proposed in the log entry `entry` to a project's history, unless it is already
     there.
     """
-    if "number" in told.facts and _variation(life, told) is None:
-        life.variations.append(Variation(told.facts["number"], told))
+    if "number" in entry.facts and _variation(history, entry) is None:
+        history.variations.append(Variation(entry.facts["number"], entry))
 
 
-def _vary_noticed(life: ProjectHistory, told: Disclosure) -> None:
-    """Mark the contract variation that the log entry `told` names as being on public notice, in a project's
+def _vary_noticed(history: ProjectHistory, entry: Disclosure) -> None:
+    """Mark the contract variation that the log entry `entry` names as being on public notice, in a project's
     history.
     """
-    if (variation := _variation(life, told)) is not None:
+    if (variation := _variation(history, entry)) is not None:
         variation.state = "noticed"
 
 
-def _varied(life: ProjectHistory, told: Disclosure) -> None:
+def _varied(history: ProjectHistory, entry: Disclosure) -> None:
     """Apply a variation that took effect to the running contract, or to the budget if there is none."""
-    variation = _variation(life, told)
+    variation = _variation(history, entry)
     if variation is not None:
-        variation.state, variation.effective = "effective", told
-    fen, days, scope = (told.facts.get(name, 0) for name in ("fen", "days", "scope"))
-    if life.running is None:
-        life.added_fen += fen
-    elif "number" in told.facts:
-        why = variation.seen.text if variation else ""
-        change = Change(f"V{told.facts['number']}", told, why, fen, days, bool(scope))
-        life.running.changes.append(change)
-        left = [
-            one for one in _to_do(life, life.running) if told.facts.get("milestone") in (None, one.number)
+        variation.state, variation.effective = "effective", entry
+    fen, days, scope = (entry.facts.get(name, 0) for name in ("fen", "days", "scope"))
+    if history.running is None:
+        history.added_fen += fen
+    elif "number" in entry.facts:
+        reason = variation.seen.text if variation else ""
+        change = Change(f"V{entry.facts['number']}", entry, reason, fen, days, bool(scope))
+        history.running.changes.append(change)
+        affected = [
+            milestone
+            for milestone in _to_do(history, history.running)
+            if entry.facts.get("milestone") in (None, milestone.number)
         ]
-        if len(left) == 1:  # older entries do not name the milestone
-            left[0].moved += days
+        if len(affected) == 1:  # older entries do not name the milestone
+            affected[0].moved += days
 
 
-def _to_do(life: ProjectHistory, contract: Contract) -> list[Milestone]:
+def _to_do(history: ProjectHistory, contract: Contract) -> list[Milestone]:
     """Return a contract's unverified milestones; empty when reproducing the open data of older releases, which
     ignored them.
     """
-    return [one for one in contract.milestones if one.verified is None and life.exact]
+    return [milestone for milestone in contract.milestones if milestone.verified is None and history.exact]
 
 
-def _resumed(life: ProjectHistory, told: Disclosure) -> None:
+def _resumed(history: ProjectHistory, entry: Disclosure) -> None:
     """Extend the running contract and its unfinished milestones by the days of a suspension."""
-    days = told.facts.get("days", 0)
-    if life.running is not None and days:
-        number = 1 + sum(one.id.startswith("S") for one in life.running.changes)
-        change = Change(f"S{number}", told, told.facts.get("reason", ""), days=days)
-        life.running.changes.append(change)
-        for milestone in _to_do(life, life.running):
+    days = entry.facts.get("days", 0)
+    if history.running is not None and days:
+        number = 1 + sum(earlier.id.startswith("S") for earlier in history.running.changes)
+        change = Change(f"S{number}", entry, entry.facts.get("reason", ""), days=days)
+        history.running.changes.append(change)
+        for milestone in _to_do(history, history.running):
             milestone.moved += days
 
 
-def _vary_ended(life: ProjectHistory, told: Disclosure) -> None:
+def _vary_ended(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the final state of a variation that did not take effect."""
-    if (variation := _variation(life, told)) is not None:
-        variation.state = told.facts.get("state", "ended")
+    if (variation := _variation(history, entry)) is not None:
+        variation.state = entry.facts.get("state", "ended")
 
 
-def _accepted(life: ProjectHistory, told: Disclosure) -> None:
+def _accepted(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the project's acceptance notice."""
-    life.acceptance = told
+    history.acceptance = entry
 
 
-def _sent_on(life: ProjectHistory, told: Disclosure) -> None:
+def _sent_on(history: ProjectHistory, entry: Disclosure) -> None:
     """Apply a stage change that voids the acceptance or returns the project to procurement."""
-    if voids_acceptance(told) and not life.earlier:
-        life.acceptance = None
-    if told.facts.get("became") == "procuring" and life.exact and (life.code, told.at) not in life.money_left:
-        _replaced(life, told)
+    if voids_acceptance(entry) and not history.earlier:
+        history.acceptance = None
+    if (
+        entry.facts.get("became") == "procuring"
+        and history.exact
+        and (history.code, entry.at) not in history.money_left
+    ):
+        _replaced(history, entry)
 
 
-def _settled(life: ProjectHistory, told: Disclosure) -> None:
+def _settled(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the final account and the advances still owed, and end the contract."""
-    life.settlement, life.owed_back_fen = told, old_advances.owed_back(life)
-    _ended(life, told)
+    history.settlement, history.owed_back_fen = entry, old_advances.owed_back(history)
+    _ended(history, entry)
 
 
-def _evaluated(life: ProjectHistory, told: Disclosure) -> None:
+def _evaluated(history: ProjectHistory, entry: Disclosure) -> None:
     """Record an evaluation result and close the project, with reservations if it was unfavourable."""
-    life.evaluations.append(told)
-    if life.stage in ("settled", "evaluating") and (told.facts or not life.exact):
-        life.stage = "closed" if told.facts.get("good") else "closed_with_reservations"
+    history.evaluations.append(entry)
+    if history.stage in ("settled", "evaluating") and (entry.facts or not history.exact):
+        history.stage = "closed" if entry.facts.get("good") else "closed_with_reservations"
 
 
-def _terminated(life: ProjectHistory, told: Disclosure) -> None:
+def _terminated(history: ProjectHistory, entry: Disclosure) -> None:
     """Record the project's termination, ending its contract or else cancelling its award."""
-    life.terminated = told
-    if life.running is None:
-        _award_fell(life, told)
-    _ended(life, told)
+    history.terminated = entry
+    if history.running is None:
+        _award_fell(history, entry)
+    _ended(history, entry)
 
 
-def _reclaimed(life: ProjectHistory, told: Disclosure) -> None:
+def _reclaimed(history: ProjectHistory, entry: Disclosure) -> None:
     """Record money reclaimed from a contractor as a negative transaction."""
-    back = sum(p["fen"] for p in told.facts.get("postings", ()) if p["from"] == "paid")
-    contract = _named(life, told) if "contract" in told.facts else old_advances.owing(life, told, back)
-    unknown = (p.firm for p in reversed(life.payments) if p.contract is None and p.kind == "advance")
-    _transact(life, told, contract, contract.firm if contract else next(unknown, {}), -back)
+    reclaimed_fen = sum(
+        posting["fen"] for posting in entry.facts.get("postings", ()) if posting["from"] == "paid"
+    )
+    contract = (
+        _named(history, entry)
+        if "contract" in entry.facts
+        else old_advances.owing(history, entry, reclaimed_fen)
+    )
+    advance_payees = (
+        payment.firm
+        for payment in reversed(history.payments)
+        if payment.contract is None and payment.kind == "advance"
+    )
+    _transact(
+        history, entry, contract, contract.firm if contract else next(advance_payees, {}), -reclaimed_fen
+    )
 
 
-def _struck(life: ProjectHistory, told: Disclosure) -> None:
-    """Undo the contributions and transactions in a project's history whose ledger postings the log entry `told`
+def _struck(history: ProjectHistory, entry: Disclosure) -> None:
+    """Undo the contributions and transactions in a project's history whose ledger postings the log entry `entry`
     reverses.
     """
-    numbers = told.facts.get("struck", ())
-    for made in life.seen:
-        if not any(p["number"] in numbers for p in made.facts.get("postings", ())):
+    numbers = entry.facts.get("struck", ())
+    for original in history.seen:
+        if not any(posting["number"] in numbers for posting in original.facts.get("postings", ())):
             continue
-        if made.kind == "money.contribute":
-            life.contributions[made.facts["number"]].fen -= _moved(made, to="committed")
-        for one in [one for one in life.transactions if one.seen is made]:
-            _transact(life, told, one.contract, one.firm, -one.fen)
+        if original.kind == "money.contribute":
+            history.contributions[original.facts["number"]].fen -= _moved(original, to="committed")
+        for transaction in [
+            transaction for transaction in history.transactions if transaction.seen is original
+        ]:
+            _transact(history, entry, transaction.contract, transaction.firm, -transaction.fen)
 
 
-def _penalized(life: ProjectHistory, told: Disclosure) -> None:
+def _penalized(history: ProjectHistory, entry: Disclosure) -> None:
     """Add a late penalty to the project's total."""
-    life.penalty_fen += _moved(told, to="pool")
+    history.penalty_fen += _moved(entry, to="pool")
 
 
-def _late(life: ProjectHistory, told: Disclosure) -> None:
+def _late(history: ProjectHistory, entry: Disclosure) -> None:
     """Count one more overdue step for the project."""
-    life.overdue += 1
+    history.overdue += 1
 
 
 STEPS: dict[str, Callable[[ProjectHistory, Disclosure], None]] = {

@@ -122,12 +122,12 @@ class Contract:
     @property
     def fen(self) -> int:
         """Return the contract's value including changes, in fen."""
-        return self.signed_fen + sum(one.fen for one in self.changes)
+        return self.signed_fen + sum(change.fen for change in self.changes)
 
     @property
     def days(self) -> int:
         """Return the days added to the contract by variations and suspensions."""
-        return sum(one.days for one in self.changes)
+        return sum(change.days for change in self.changes)
 
     @property
     def ends_on(self) -> date:

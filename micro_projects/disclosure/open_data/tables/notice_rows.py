@@ -25,35 +25,37 @@ _ABOUT_NOTICES = (
 
 def notices(data: Dataset) -> Iterator[Row]:
     """Yield one table row per notice, oldest first."""
-    for told in posted(data):
-        code = told.facts["notice"]
-        mine = data.of_notice(code, *_ABOUT_NOTICES)
-        boards = [d for d in mine if d.kind == "notice.posted"]
+    for entry in posted(data):
+        code = entry.facts["notice"]
+        events = data.of_notice(code, *_ABOUT_NOTICES)
+        boards = [event for event in events if event.kind == "notice.posted"]
         box = _letter_box(data, code)
         upheld = {
-            d.facts["objection"]
-            for d in mine
-            if d.kind == "objection.decided" and d.facts.get("outcome") not in (None, "rejected")
+            event.facts["objection"]
+            for event in events
+            if event.kind == "objection.decided" and event.facts.get("outcome") not in (None, "rejected")
         }
-        period = told.facts.get("period") or {}
+        period = entry.facts.get("period") or {}
         yield {
             "code": code,
-            "kind": told.kind.removeprefix("notice."),
-            "about_kind": told.about_kind,
-            "about": told.about,
-            "posted_at": instant(told.at),
+            "kind": entry.kind.removeprefix("notice."),
+            "about_kind": entry.about_kind,
+            "about": entry.about,
+            "posted_at": instant(entry.at),
             "working_days": period.get("days"),
-            "ends_at": instant(ends_at(data, told)),
+            "ends_at": instant(ends_at(data, entry)),
             "provisional": period.get("provisional"),
             "board_posted_at": instant(boards[0].at) if boards else None,
-            "boards": "；".join(dict.fromkeys(d.facts.get("board", "") for d in boards)),
+            "boards": "；".join(dict.fromkeys(event.facts.get("board", "") for event in boards)),
             "letter_box_at": instant(box.at) if box else None,
-            "extended": sum(d.kind == "notice.extended" for d in mine),
-            "released_at": next((instant(d.at) for d in mine if d.kind == "notice.released"), None),
-            "objections": sum(d.kind == "objection.received" for d in mine),
+            "extended": sum(event.kind == "notice.extended" for event in events),
+            "released_at": next(
+                (instant(event.at) for event in events if event.kind == "notice.released"), None
+            ),
+            "objections": sum(event.kind == "objection.received" for event in events),
             "objections_upheld": len(upheld),
-            "text": told.text,
-            "disclosure": told.id,
+            "text": entry.text,
+            "disclosure": entry.id,
             "url": f"{data.where.base}/notices/{code}",
         }
 
@@ -62,13 +64,13 @@ def _letter_box(data: Dataset, code: str) -> Disclosure | None:
     """Return the entry confirming a notice's letter box check since its last extension, or None."""
     if data.first_box or data.as_frozen or not data.undoes:
         return next(iter(data.of_notice(code, "notice.letter_box")), None)
-    told = data.of_notice(code, "notice.letter_box", "notice.extended")
-    return told[-1] if told and told[-1].kind == "notice.letter_box" else None
+    entries = data.of_notice(code, "notice.letter_box", "notice.extended")
+    return entries[-1] if entries and entries[-1].kind == "notice.letter_box" else None
 
 
 def posted(data: Dataset) -> list[Disclosure]:
     """Return the dataset's entries that are public notices, oldest first."""
-    return [d for d in data.told if is_notice(d) and data.is_mine(d.about)]
+    return [event for event in data.told if is_notice(event) and data.is_mine(event.about)]
 
 
 def is_notice(told: Disclosure) -> bool:
@@ -80,8 +82,8 @@ def is_notice(told: Disclosure) -> bool:
 def ends_at(data: Dataset, told: Disclosure) -> str | None:
     """Return a notice's ISO end time, including extensions, or None if it has no period."""
     ends: str | None = (told.facts.get("period") or {}).get("ends_at")
-    for longer in data.of_notice(told.facts["notice"], "notice.extended"):
-        ends = longer.facts.get("ends_at") or ends
+    for extension in data.of_notice(told.facts["notice"], "notice.extended"):
+        ends = extension.facts.get("ends_at") or ends
     return ends
 
 
@@ -99,9 +101,13 @@ def title(told: Disclosure) -> str:
 def objections(data: Dataset) -> Iterator[Row]:
     """Yield one table row per objection, in its latest published state."""
     rows: dict[str, Row] = {}
-    for told in data.told:
-        facts = told.facts
-        if not told.kind.startswith("objection.") or "objection" not in facts or not data.is_mine(told.about):
+    for entry in data.told:
+        facts = entry.facts
+        if (
+            not entry.kind.startswith("objection.")
+            or "objection" not in facts
+            or not data.is_mine(entry.about)
+        ):
             continue
         row = rows.setdefault(facts["objection"], {})
         row |= {
@@ -115,9 +121,9 @@ def objections(data: Dataset) -> Iterator[Row]:
             "due_at": instant(facts.get("due_at")),
             "state": facts.get("state"),
             "outcome": facts.get("outcome"),
-            "updated_at": instant(told.at),
+            "updated_at": instant(entry.at),
             "url": f"{data.where.base}/objections/{facts['objection']}",
         }
-        if told.kind == "objection.decided":
-            row["decided_at"] = instant(told.at)
+        if entry.kind == "objection.decided":
+            row["decided_at"] = instant(entry.at)
     yield from rows.values()

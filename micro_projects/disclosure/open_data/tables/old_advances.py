@@ -36,19 +36,23 @@ def owing(life: ContractHistory, told: Disclosure, back: int) -> Contract | None
     Use the one named in the summary, else the ended one whose debt is closest, else the latest; None without a
     contract.
     """
-    ended = [one for one in life.contracts if one.ended is not None and not life.earlier]
-    named = [one for one in ended if f"{REPLACED}（合同{one.seen.facts['number']}）" in told.text]
+    ended = [contract for contract in life.contracts if contract.ended is not None and not life.earlier]
+    mentioned = [
+        contract for contract in ended if f"{REPLACED}（合同{contract.seen.facts['number']}）" in told.text
+    ]
     if not life.firms_mixed:  # break ties by how the summary says the contract ended
-        ended.sort(key=lambda one: _was_replaced(one) != (REPLACED in told.text))
-    return min(named or ended, key=lambda one: abs(_unearned(life, one) - back), default=life.contract)
+        ended.sort(key=lambda contract: _was_replaced(contract) != (REPLACED in told.text))
+    return min(
+        mentioned or ended, key=lambda contract: abs(_unearned(life, contract) - back), default=life.contract
+    )
 
 
 def owed_back(life: ContractHistory) -> int:
     """Return the unearned advances owed on ended contracts, in fen; 0 if the facts needed are redacted."""
-    telling = ("project.milestone", "money.reclaim", "money.reverse")
-    if not all(one.facts for one in life.seen if one.kind in telling):
+    needed_kinds = ("project.milestone", "money.reclaim", "money.reverse")
+    if not all(entry.facts for entry in life.seen if entry.kind in needed_kinds):
         return 0
-    return sum(max(_unearned(life, one), 0) for one in life.contracts if one.ended is not None)
+    return sum(max(_unearned(life, contract), 0) for contract in life.contracts if contract.ended is not None)
 
 
 def _was_replaced(contract: Contract) -> bool:
@@ -56,14 +60,20 @@ def _was_replaced(contract: Contract) -> bool:
     return contract.ended is not None and contract.ended.kind == "money.replace"
 
 
-def _unearned(life: ContractHistory, contract: Contract) -> int:
+def _unearned(history: ContractHistory, contract: Contract) -> int:
     """Return how much of a contract's advance the contractor holds beyond its verified work, in fen."""
     paid = sum(
-        p.paid for p in life.payments if p.contract is contract and p.kind == "advance" and not p.reversed
+        payment.paid
+        for payment in history.payments
+        if payment.contract is contract and payment.kind == "advance" and not payment.reversed
     )
     kinds = ("money.reclaim", "money.strike")
-    repaid = (t for t in life.transactions if t.contract is contract and t.seen.kind in kinds)
-    back = sum(t.fen for t in repaid if "finding" not in t.seen.facts)
-    done = sum(m.plan["weight"] for m in contract.milestones if m.verified)
-    earned: int = contract.seen.facts["advance"] * done // 100
-    return paid + back - earned
+    repaid = (
+        transaction
+        for transaction in history.transactions
+        if transaction.contract is contract and transaction.seen.kind in kinds
+    )
+    repaid_fen = sum(transaction.fen for transaction in repaid if "finding" not in transaction.seen.facts)
+    done_percent = sum(milestone.plan["weight"] for milestone in contract.milestones if milestone.verified)
+    earned: int = contract.seen.facts["advance"] * done_percent // 100
+    return paid + repaid_fen - earned

@@ -17,45 +17,49 @@ Row = dict[str, Any]
 
 def _lives(data: Dataset) -> list[ProjectHistory]:
     """Return the histories of the dataset's funded projects."""
-    return [life for life in data.lives.values() if data.is_mine(life.code) and life.approved is not None]
+    return [
+        history
+        for history in data.lives.values()
+        if data.is_mine(history.code) and history.approved is not None
+    ]
 
 
 def projects(data: Dataset) -> Iterator[Row]:
     """Yield one table row per funded project."""
-    for life in _lives(data):
-        yield _of_life(life) | _of_contract(data, life) | _of_ending(data, life)
+    for history in _lives(data):
+        yield _of_life(history) | _of_contract(data, history) | _of_ending(data, history)
 
 
-def _of_life(life: ProjectHistory) -> Row:
+def _of_life(history: ProjectHistory) -> Row:
     """Return the general and money columns of a project's table row."""
-    assert life.approved is not None
+    assert history.approved is not None
     return {
-        "code": life.code,
-        "title": life.title,
-        "kind": life.kind,
-        "location": life.location,
-        "stage": life.stage,
-        "approved_cny": yuan(life.approved_fen),
-        "contributed_cny": yuan(life.contributed_fen),
-        "quotations": len(life.invitations[-1].quotations)
-        if life.invitations and life.invitations[-1].opened
+        "code": history.code,
+        "title": history.title,
+        "kind": history.kind,
+        "location": history.location,
+        "stage": history.stage,
+        "approved_cny": yuan(history.approved_fen),
+        "contributed_cny": yuan(history.contributed_fen),
+        "quotations": len(history.invitations[-1].quotations)
+        if history.invitations and history.invitations[-1].opened
         else None,
-        "progress_percent": life.percent,
-        "overdue_steps": life.overdue,
-        "paid_cny": yuan(life.paid_fen),
-        "retention_held_cny": yuan(life.retention_fen),
-        "first_disclosed_at": instant(life.approved.at),
-        "updated_at": instant(life.seen[-1].at),
+        "progress_percent": history.percent,
+        "overdue_steps": history.overdue,
+        "paid_cny": yuan(history.paid_fen),
+        "retention_held_cny": yuan(history.retention_fen),
+        "first_disclosed_at": instant(history.approved.at),
+        "updated_at": instant(history.seen[-1].at),
     }
 
 
-def _of_contract(data: Dataset, life: ProjectHistory) -> Row:
+def _of_contract(data: Dataset, history: ProjectHistory) -> Row:
     """Return the contract columns of a project's table row; empty if it has no contract."""
-    contract = life.contract
+    contract = history.contract
     if contract is None:
         return {}
     facts = contract.seen.facts
-    late = [days_late(data, life, contract, m) for m in contract.milestones]
+    delays = [days_late(data, history, contract, milestone) for milestone in contract.milestones]
     return {
         "contractor_name": contract.firm["name"],
         "contractor_credit_code": contract.firm["credit_code"],
@@ -70,23 +74,23 @@ def _of_contract(data: Dataset, life: ProjectHistory) -> Row:
         "ends_on": facts["ends_on"],
         "extension_days": contract.days,
         "milestones": len(contract.milestones),
-        "milestones_late": sum(days is not None and days > 0 for days in late),
+        "milestones_late": sum(days is not None and days > 0 for days in delays),
     }
 
 
-def _of_ending(data: Dataset, life: ProjectHistory) -> Row:
+def _of_ending(data: Dataset, history: ProjectHistory) -> Row:
     """Return the acceptance and final account columns of a project's table row."""
-    row: Row = {"days_late": project_days_late(data, life)}
-    if (accepted := life.acceptance) is not None:
+    row: Row = {"days_late": project_days_late(data, history)}
+    if (acceptance := history.acceptance) is not None:
         row |= {
-            "in_use_on": accepted.facts.get("in_use_on"),
-            "accepted_at": instant(accepted.at),
-            "maintainer": accepted.facts.get("maintainer"),
+            "in_use_on": acceptance.facts.get("in_use_on"),
+            "accepted_at": instant(acceptance.at),
+            "maintainer": acceptance.facts.get("maintainer"),
         }
-    if (settled := life.settlement) is not None:
-        row |= {"penalty_cny": yuan(settled.facts.get("penalty")), "settled_at": instant(settled.at)}
-    if (over := life.settlement or life.terminated) is not None:
-        row["remainder_cny"] = yuan(over.facts.get("remainder"))
+    if (settlement := history.settlement) is not None:
+        row |= {"penalty_cny": yuan(settlement.facts.get("penalty")), "settled_at": instant(settlement.at)}
+    if (final_entry := history.settlement or history.terminated) is not None:
+        row["remainder_cny"] = yuan(final_entry.facts.get("remainder"))
     return row
 
 
@@ -100,8 +104,8 @@ def project_days_late(data: Dataset, life: ProjectHistory) -> int | None:
         return None
     if data.exact and life.running is None and life.settlement is None:  # the contractor was replaced
         return None
-    done = local_day(life.acceptance.at) if life.acceptance else data.as_of
-    return max(0, (done - life.contract.ends_on).days)
+    done_on = local_day(life.acceptance.at) if life.acceptance else data.as_of
+    return max(0, (done_on - life.contract.ends_on).days)
 
 
 def days_late(data: Dataset, life: ProjectHistory, contract: Contract, milestone: Milestone) -> int | None:
@@ -110,21 +114,21 @@ def days_late(data: Dataset, life: ProjectHistory, contract: Contract, milestone
     Return None if the contract ended or the work was accepted without it being verified.
     """
     if milestone.verified is not None:
-        done = local_day(milestone.verified.at)
+        done_on = local_day(milestone.verified.at)
     elif contract.ended is not None or life.acceptance is not None:
         return None
     else:
-        done = data.as_of
-    return max(0, (done - date.fromisoformat(milestone.plan["due_on"])).days - milestone.moved)
+        done_on = data.as_of
+    return max(0, (done_on - date.fromisoformat(milestone.plan["due_on"])).days - milestone.moved)
 
 
 def milestones(data: Dataset) -> Iterator[Row]:
     """Yield one table row per milestone of every contract, including ended ones."""
-    for life in _lives(data):
-        for contract in life.contracts:
+    for history in _lives(data):
+        for contract in history.contracts:
             for milestone in contract.milestones:
                 yield {
-                    "project": life.code,
+                    "project": history.code,
                     "contract": contract.seen.facts["number"],
                     "number": milestone.number,
                     "title": milestone.plan["title"],
@@ -134,18 +138,18 @@ def milestones(data: Dataset) -> Iterator[Row]:
                     "due_on": milestone.plan["due_on"],
                     "verified_at": instant(milestone.verified.at) if milestone.verified else None,
                     "times_returned": milestone.returned,
-                    "days_late": days_late(data, life, contract, milestone),
+                    "days_late": days_late(data, history, contract, milestone),
                 }
 
 
 def payments(data: Dataset) -> Iterator[Row]:
     """Yield one table row per payment, in order within each project."""
-    for life in _lives(data):
-        for payment in life.payments:
+    for history in _lives(data):
+        for payment in history.payments:
             facts, contract = payment.seen.facts, payment.contract
             invoice = facts.get("invoice") or {}
             yield {
-                "project": life.code,
+                "project": history.code,
                 "number": facts.get("number"),
                 "kind": payment.kind,
                 "contract": contract.seen.facts["number"] if contract else None,
@@ -156,7 +160,7 @@ def payments(data: Dataset) -> Iterator[Row]:
                 "stands_cny": yuan(0 if payment.reversed else payment.paid) if "postings" in facts else None,
                 "paid_at": instant(payment.seen.at),
                 "reversed_at": instant(payment.reversed.at) if payment.reversed else None,
-                "postings": " ".join(str(p["number"]) for p in facts.get("postings", ())),
+                "postings": " ".join(str(posting["number"]) for posting in facts.get("postings", ())),
                 "invoice_issuer": invoice.get("issuer"),
                 "invoice_number": invoice.get("number"),
                 "verified_by": facts.get("verified_by"),
@@ -170,12 +174,14 @@ def firms(data: Dataset) -> Iterator[Row]:
     names: dict[str, str] = {}
     paid: Counter[tuple[str, int]] = Counter()
     projects: defaultdict[tuple[str, int], set[str]] = defaultdict(set)
-    made = [(one, life.code) for life in _lives(data) for one in life.transactions]
-    for one, project in sorted(made, key=lambda pair: pair[0].seen.at):
-        code = one.firm["credit_code"]
-        key = code, local_day(one.seen.at).year
-        names[code] = one.firm.get("name") or names.get(code, "")
-        paid[key] += one.fen
+    transactions = [
+        (transaction, history.code) for history in _lives(data) for transaction in history.transactions
+    ]
+    for transaction, project in sorted(transactions, key=lambda pair: pair[0].seen.at):
+        code = transaction.firm["credit_code"]
+        key = code, local_day(transaction.seen.at).year
+        names[code] = transaction.firm.get("name") or names.get(code, "")
+        paid[key] += transaction.fen
         projects[key].add(project)
     for code, year in sorted(paid, key=lambda key: (names[key[0]], *key)):
         yield {
@@ -189,32 +195,34 @@ def firms(data: Dataset) -> Iterator[Row]:
 
 def quotations(data: Dataset) -> Iterator[Row]:
     """Yield one table row per opened quotation."""
-    for life in _lives(data):
-        for invitation in life.invitations:
-            awards = (one for one in life.awards if one.invitation == invitation.number or not data.exact)
-            chosen = {award.firm["credit_code"] for award in awards}
-            for quoted in invitation.quotations:
+    for history in _lives(data):
+        for invitation in history.invitations:
+            awards = (
+                award for award in history.awards if award.invitation == invitation.number or not data.exact
+            )
+            winner_codes = {award.firm["credit_code"] for award in awards}
+            for quotation in invitation.quotations:
                 assert invitation.opened is not None
                 yield {
-                    "project": life.code,
+                    "project": history.code,
                     "invitation": invitation.number,
                     "method": invitation.seen.facts.get("method"),
-                    "contractor_credit_code": quoted["contractor"],
-                    "contractor_name": quoted.get("name"),
-                    "amount_cny": yuan(quoted["fen"]),
-                    "days": quoted.get("days"),
+                    "contractor_credit_code": quotation["contractor"],
+                    "contractor_name": quotation.get("name"),
+                    "amount_cny": yuan(quotation["fen"]),
+                    "days": quotation.get("days"),
                     "opened_at": instant(invitation.opened.at),
-                    "chosen": quoted["contractor"] in chosen,
+                    "chosen": quotation["contractor"] in winner_codes,
                 }
 
 
 def variations(data: Dataset) -> Iterator[Row]:
     """Yield one table row per contract variation."""
-    for life in _lives(data):
-        for variation in life.variations:
+    for history in _lives(data):
+        for variation in history.variations:
             facts = variation.seen.facts
             yield {
-                "project": life.code,
+                "project": history.code,
                 "number": variation.number,
                 "amount_cny": yuan(facts["fen"]),
                 "days": facts["days"],
@@ -228,39 +236,43 @@ def variations(data: Dataset) -> Iterator[Row]:
 
 def evaluations(data: Dataset) -> Iterator[Row]:
     """Yield one table row per completed project evaluation."""
-    for life in _lives(data):
-        for told in life.evaluations:
+    for history in _lives(data):
+        for entry in history.evaluations:
             yield {
-                "project": life.code,
-                "number": told.facts.get("number"),
-                "closed_at": instant(told.at),
-                "asked": told.facts.get("asked"),
-                "answers": told.facts.get("answers"),
-                "solved": told.facts.get("yes"),
-                "marks": told.facts.get("marks"),
-                "open_findings": told.facts.get("open_findings"),
-                "good": told.facts.get("good"),
+                "project": history.code,
+                "number": entry.facts.get("number"),
+                "closed_at": instant(entry.at),
+                "asked": entry.facts.get("asked"),
+                "answers": entry.facts.get("answers"),
+                "solved": entry.facts.get("yes"),
+                "marks": entry.facts.get("marks"),
+                "open_findings": entry.facts.get("open_findings"),
+                "good": entry.facts.get("good"),
             }
 
 
 def ledger(data: Dataset) -> Iterator[Row]:
     """Yield one table row per ledger entry, ignoring the monthly statements that repeat them."""
-    seen = set()
-    for told in data.told:
-        if not told.kind.startswith("money.") or told.kind == "money.month" or not data.is_mine(told.about):
+    seen_numbers = set()
+    for entry in data.told:
+        if (
+            not entry.kind.startswith("money.")
+            or entry.kind == "money.month"
+            or not data.is_mine(entry.about)
+        ):
             continue
-        for posting in told.facts.get("postings", ()):
-            if posting["number"] in seen:
+        for posting in entry.facts.get("postings", ()):
+            if posting["number"] in seen_numbers:
                 continue
-            seen.add(posting["number"])
+            seen_numbers.add(posting["number"])
             yield {
                 "number": posting["number"],
-                "at": instant(told.at),
+                "at": instant(entry.at),
                 "act": posting["act"],
                 "from_account": posting["from"],
                 "to_account": posting["to"],
                 "amount_cny": yuan(posting["fen"]),
-                "about_kind": told.about_kind,
-                "about": told.about,
-                "disclosure": told.id,
+                "about_kind": entry.about_kind,
+                "about": entry.about,
+                "disclosure": entry.id,
             }

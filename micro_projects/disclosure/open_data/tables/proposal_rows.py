@@ -15,56 +15,63 @@ Row = dict[str, Any]
 def proposals(data: Dataset) -> Iterator[Row]:
     """Yield one open data table row per proposal whose text was published in a notice, sorted by code."""
     rows: dict[str, Row] = {}
-    for told in data.told:
-        for code, learnt in _learnt(told) if data.earlier else _news(data, told, rows):
-            row = rows.setdefault(code, {"code": code, "first_disclosed_at": instant(told.at)})
-            row |= learnt | {"updated_at": instant(told.at)}
+    for entry in data.told:
+        for code, updates in _learnt(entry) if data.earlier else _news(data, entry, rows):
+            row = rows.setdefault(code, {"code": code, "first_disclosed_at": instant(entry.at)})
+            row |= updates | {"updated_at": instant(entry.at)}
     return (rows[code] for code in sorted(rows) if "title" in rows[code] and data.is_mine(code))
 
 
-def _news(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> list[tuple[str, Row]]:
+def _news(data: Dataset, entry: Disclosure, rows: Mapping[str, Row]) -> list[tuple[str, Row]]:
     """Return the (proposal code, changed columns) pairs that a log entry contributes to the open data table of
     proposals, given the `rows` so far.
 
     Minutes and corrections can be published late, so they do not update a proposal that has since moved on.
     """
 
-    def within(said: Iterable[tuple[str, Row]], *stages: str) -> list[tuple[str, Row]]:
+    def filter_by_stage(updates: Iterable[tuple[str, Row]], *stages: str) -> list[tuple[str, Row]]:
         """Keep the (proposal code, changed columns) pairs whose proposal is new or currently in one of `stages`."""
-        return [(code, row) for code, row in said if code not in rows or rows[code].get("stage") in stages]
+        return [(code, row) for code, row in updates if code not in rows or rows[code].get("stage") in stages]
 
-    if told.kind == "session.minutes":
-        return within(_not_advanced(told), "deliberating", "deferred")
-    if told.kind == "round.voided":
-        return within(_voided(data, told, rows), "selected", "not_funded")
-    if told.kind == "round.not_repeated":
+    if entry.kind == "session.minutes":
+        return filter_by_stage(_not_advanced(entry), "deliberating", "deferred")
+    if entry.kind == "round.voided":
+        return filter_by_stage(_voided(data, entry, rows), "selected", "not_funded")
+    if entry.kind == "round.not_repeated":
         unfunded = {"stage": "not_funded", "funded": False}
-        return within(
-            ((c, unfunded) for c, row in rows.items() if row.get("round") == told.about), "on_ballot"
+        return filter_by_stage(
+            (
+                (proposal_code, unfunded)
+                for proposal_code, row in rows.items()
+                if row.get("round") == entry.about
+            ),
+            "on_ballot",
         )
-    if told.kind == "notice.D3":
-        return within(_resolved(told), "on_ballot", "selected", "not_funded")
-    if told.kind == "notice.D2":
-        return list(_corrected(told))
-    if told.kind == "notice.D1" and data.exact:
-        return [(code, _screened_once(row, rows.get(code, {}))) for code, row in _screened(told)]
-    if told.kind == "proposal.moved" and told.facts.get("became") == "deliberating" and data.undoes:
-        void = dict.fromkeys(("council_yes", "council_no", "council_abstain"))  # the council will vote again
-        return [(code, row | void) for code, row in _learnt(told)]
-    return list(_learnt(told))
+    if entry.kind == "notice.D3":
+        return filter_by_stage(_resolved(entry), "on_ballot", "selected", "not_funded")
+    if entry.kind == "notice.D2":
+        return list(_corrected(entry))
+    if entry.kind == "notice.D1" and data.exact:
+        return [(code, _screened_once(row, rows.get(code, {}))) for code, row in _screened(entry)]
+    if entry.kind == "proposal.moved" and entry.facts.get("became") == "deliberating" and data.undoes:
+        cleared_votes = dict.fromkeys(
+            ("council_yes", "council_no", "council_abstain")
+        )  # the council will vote again
+        return [(code, row | cleared_votes) for code, row in _learnt(entry)]
+    return list(_learnt(entry))
 
 
-def _learnt(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _learnt(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield the (proposal code, changed columns) pairs that a log entry contributes to the open data table of
     proposals; nothing for irrelevant kinds.
     """
-    if told.kind in OF_EACH:
-        yield from OF_EACH[told.kind](told)
-    elif told.kind in OF_ONE and told.about_kind == "proposal":
-        yield told.about, OF_ONE[told.kind](told)
+    if entry.kind in OF_EACH:
+        yield from OF_EACH[entry.kind](entry)
+    elif entry.kind in OF_ONE and entry.about_kind == "proposal":
+        yield entry.about, OF_ONE[entry.kind](entry)
 
 
-def _text(told: Disclosure, row: Row) -> Row:
+def _text(entry: Disclosure, row: Row) -> Row:
     """Return the table columns for a proposal's text as listed in a notice."""
     text = row.get("text") or {}
     return {
@@ -76,15 +83,15 @@ def _text(told: Disclosure, row: Row) -> Row:
     }
 
 
-def _screened(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _screened(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) with the text and eligibility screening result of each proposal in a
     proposal notice (D1).
     """
-    for row in told.facts.get("proposals", ()):
+    for row in entry.facts.get("proposals", ()):
         outcome = row.get("outcome")
         yield (
             row["proposal"],
-            _text(told, row)
+            _text(entry, row)
             | {
                 "seconds": row.get("seconds"),
                 "screening": outcome,
@@ -95,23 +102,25 @@ def _screened(told: Disclosure) -> Iterator[tuple[str, Row]]:
         )
 
 
-def _screened_once(said: Row, known: Row) -> Row:
-    """Return the updates `said` for a proposal's open data row, keeping `screened_in` if the row `known` has it and
+def _screened_once(updates: Row, current_row: Row) -> Row:
+    """Return the updates `updates` for a proposal's open data row, keeping `screened_in` if the row `current_row` has it and
     a supplementary notice only reports a later stage.
     """
-    beyond = known.get("screening") == "screened_in" and said["screening"] != "screened_out"
-    return said | {"screening": "screened_in"} if beyond else said
+    stays_screened_in = (
+        current_row.get("screening") == "screened_in" and updates["screening"] != "screened_out"
+    )
+    return updates | {"screening": "screened_in"} if stays_screened_in else updates
 
 
-def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _advanced(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) with the text, price and council vote of each proposal in a
     deliberation notice (D2).
     """
-    for row in told.facts.get("proposals", ()):
+    for row in entry.facts.get("proposals", ()):
         vote = row.get("vote") or {}
         yield (
             row["proposal"],
-            _text(told, row)
+            _text(entry, row)
             | {
                 "price_cny": yuan(row.get("price")),
                 "council_yes": vote.get("yes"),
@@ -122,101 +131,110 @@ def _advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
         )
 
 
-def _corrected(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _corrected(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) for each proposal in a deliberation notice (D2) or its supplement.
 
     A supplement without a vote leaves the council's earlier vote columns unchanged.
     """
-    for said, (code, row) in zip(told.facts.get("proposals", ()), _advanced(told), strict=True):
-        anew = "vote" in said or "outcome" not in said
-        kept = {name: value for name, value in row.items() if anew or not name.startswith("council_")}
-        yield code, kept | {"stage": said.get("outcome") or "advanced"}
+    for listed, (code, row) in zip(entry.facts.get("proposals", ()), _advanced(entry), strict=True):
+        has_new_vote = "vote" in listed or "outcome" not in listed
+        updates = {
+            name: value for name, value in row.items() if has_new_vote or not name.startswith("council_")
+        }
+        yield code, updates | {"stage": listed.get("outcome") or "advanced"}
 
 
 NOT_ADVANCED = {"lose": "not_advanced", "defer": "deferred", "refer": "referred"}
 """The proposal's stage for each council decision other than advancing it, which D2 reports."""
 
 
-def _not_advanced(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _not_advanced(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, new stage column) for the proposals that a council session's minutes rejected, deferred
     or referred.
     """
-    for one in told.facts.get("decided", ()):
-        if one.get("purpose") == "proposal.advance" and one.get("choice") in NOT_ADVANCED:
-            yield one["code"], {"stage": NOT_ADVANCED[one["choice"]]}
+    for decision in entry.facts.get("decided", ()):
+        if decision.get("purpose") == "proposal.advance" and decision.get("choice") in NOT_ADVANCED:
+            yield decision["code"], {"stage": NOT_ADVANCED[decision["choice"]]}
 
 
-def _voided(data: Dataset, told: Disclosure, rows: Mapping[str, Row]) -> Iterator[tuple[str, Row]]:
+def _voided(data: Dataset, entry: Disclosure, rows: Mapping[str, Row]) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) putting a voided voting round's proposals back on the ballot, except
     rivals of ones already decided.
     """
-    lines = [p for d in data.of("round.frozen") if d.about == told.about for p in d.facts.get("projects", ())]
+    lines = [
+        project
+        for frozen_entry in data.of("round.frozen")
+        if frozen_entry.about == entry.about
+        for project in frozen_entry.facts.get("projects", ())
+    ]
     decided = ("approved", "refused", "reconsidering")
-    taken = {p.get("group") for p in lines if rows.get(p["code"], {}).get("stage") in decided}
+    taken_groups = {
+        project.get("group") for project in lines if rows.get(project["code"], {}).get("stage") in decided
+    }
     for line in lines:
-        if not (line.get("group") and line["group"] in taken):
+        if not (line.get("group") and line["group"] in taken_groups):
             yield line["code"], {"stage": "on_ballot", "votes": None, "funded": None}
 
 
-def _frozen(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _frozen(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) marking each proposal of a voting round whose ballot was just frozen
     as on the ballot.
     """
-    for row in told.facts.get("projects", ()):
-        fresh = {"votes": None, "funded": None}  # a repeated round discards the first count
-        yield row["code"], {"round": told.about, "stage": "on_ballot", **fresh}
+    for row in entry.facts.get("projects", ()):
+        cleared = {"votes": None, "funded": None}  # a repeated round discards the first count
+        yield row["code"], {"round": entry.about, "stage": "on_ballot", **cleared}
 
 
-def _counted(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _counted(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, row updates) with the votes and outcome from a round's tally."""
-    result = told.facts.get("result") or {}
+    result = entry.facts.get("result") or {}
     winners = result.get("winners", ())
     for code, votes in result.get("votes", {}).items():
         funded = code in winners
         yield code, {"votes": votes, "funded": funded, "stage": "selected" if funded else "not_funded"}
 
 
-def _resolved(told: Disclosure) -> Iterator[tuple[str, Row]]:
+def _resolved(entry: Disclosure) -> Iterator[tuple[str, Row]]:
     """Yield (proposal code, open data columns) with the funding outcome of each proposal in a vote result notice
     (D3).
     """
-    for row in told.facts.get("projects", ()):
+    for row in entry.facts.get("projects", ()):
         funded = bool(row.get("funded"))
-        learnt: Row = {"funded": funded, "stage": "selected" if funded else "not_funded"}
-        yield row["code"], learnt | ({"votes": row["votes"]} if row.get("votes") is not None else {})
+        updates: Row = {"funded": funded, "stage": "selected" if funded else "not_funded"}
+        yield row["code"], updates | ({"votes": row["votes"]} if row.get("votes") is not None else {})
 
 
-def _opinion(told: Disclosure) -> Row:
+def _opinion(entry: Disclosure) -> Row:
     """Return the price or feasibility columns of a proposal's open data row from a log entry with an expert
     opinion. A commissioned quotation also implies feasibility.
     """
-    kind, words = told.facts.get("kind"), told.facts.get("explanation")
+    kind, explanation = entry.facts.get("kind"), entry.facts.get("explanation")
     if kind == "price":
-        quoted: Row = {"feasible": True} if told.facts.get("capacity") == "quoted" else {}
-        return {"price_cny": yuan(told.facts.get("price")), **quoted}
+        quoted: Row = {"feasible": True} if entry.facts.get("capacity") == "quoted" else {}
+        return {"price_cny": yuan(entry.facts.get("price")), **quoted}
     if kind == "feasibility":
-        return {"feasible": told.facts.get("favourable"), "opinion": words}
+        return {"feasible": entry.facts.get("favourable"), "opinion": explanation}
     return {}
 
 
-def _approval(told: Disclosure) -> Row:
+def _approval(entry: Disclosure) -> Row:
     """Return the columns of a proposal's open data row from the log entry that approved or refused it."""
-    approved = told.kind == "proposal.approved"
+    approved = entry.kind == "proposal.approved"
     return {
         "approved": approved,
-        "approval_meeting": told.facts.get("meeting"),
-        "approval_on": told.facts.get("meeting_on"),
-        "approval_reason": told.facts.get("reason"),
+        "approval_meeting": entry.facts.get("meeting"),
+        "approval_on": entry.facts.get("meeting_on"),
+        "approval_reason": entry.facts.get("reason"),
         "stage": "approved" if approved else "refused",
     }
 
 
-def _refused_finally(told: Disclosure) -> Row:
+def _refused_finally(entry: Disclosure) -> Row:
     """Return the columns of a proposal's open data row after a final refusal, whether by district ruling or because
     the council sought none.
     """
-    ruled = _approval(told) if "meeting" in told.facts else {}
-    return ruled | {"approved": False, "stage": "refused_finally"}
+    ruling = _approval(entry) if "meeting" in entry.facts else {}
+    return ruling | {"approved": False, "stage": "refused_finally"}
 
 
 OF_EACH: dict[str, Callable[[Disclosure], Iterator[tuple[str, Row]]]] = {
@@ -231,6 +249,6 @@ OF_ONE: dict[str, Callable[[Disclosure], Row]] = {
     "proposal.approved": _approval,
     "proposal.refused": _approval,
     "proposal.refused_finally": _refused_finally,
-    "proposal.withdrawn": lambda told: {"stage": "withdrawn"},
-    "proposal.moved": lambda told: {"stage": told.facts["became"]} if "became" in told.facts else {},
+    "proposal.withdrawn": lambda entry: {"stage": "withdrawn"},
+    "proposal.moved": lambda entry: {"stage": entry.facts["became"]} if "became" in entry.facts else {},
 }

@@ -22,27 +22,35 @@ _SESSION_STATES = (
 
 def sessions(data: Dataset) -> Iterator[Row]:
     """Yield one table row per council session, as last announced."""
-    called = {d.about: d for d in data.of("session.called")}
-    minutes = {d.about: d for d in data.of("session.minutes")}
-    for code, told in called.items():
-        said = minutes.get(code)
-        decided = said.facts.get("decided", ()) if said else ()
+    announcements = {event.about: event for event in data.of("session.called")}
+    minutes = {event.about: event for event in data.of("session.minutes")}
+    for code, entry in announcements.items():
+        minutes_entry = minutes.get(code)
+        decided = minutes_entry.facts.get("decided", ()) if minutes_entry else ()
         if data.only:
             continue
-        state = next(word for kind, word in _SESSION_STATES if any(d.about == code for d in data.of(kind)))
-        added = [d for d in data.of("session.supplemented") if d.about == code and data.exact]
+        state = next(
+            state_name
+            for kind, state_name in _SESSION_STATES
+            if any(event.about == code for event in data.of(kind))
+        )
+        supplements = [
+            event for event in data.of("session.supplemented") if event.about == code and data.exact
+        ]
         yield {
             "code": code,
-            "kind": told.facts.get("kind"),
+            "kind": entry.facts.get("kind"),
             "state": state,
-            "called_at": instant(told.at),
-            "starts_at": instant(told.facts.get("starts_at")),
-            "venue": told.facts.get("venue"),
-            "members": told.facts.get("members"),
-            "items": sum(len(d.facts.get("agenda", ())) for d in (told, *added)),
-            "minutes_at": instant(said.at) if said else None,
-            "decided": len(decided) if said else None,
-            "carried": sum(d.get("choice") == "carry" for d in decided) if said else None,
+            "called_at": instant(entry.at),
+            "starts_at": instant(entry.facts.get("starts_at")),
+            "venue": entry.facts.get("venue"),
+            "members": entry.facts.get("members"),
+            "items": sum(len(event.facts.get("agenda", ())) for event in (entry, *supplements)),
+            "minutes_at": instant(minutes_entry.at) if minutes_entry else None,
+            "decided": len(decided) if minutes_entry else None,
+            "carried": sum(decision.get("choice") == "carry" for decision in decided)
+            if minutes_entry
+            else None,
             "url": f"{data.where.base}/sessions/{code}",
         }
 
@@ -64,28 +72,33 @@ _OF_DECISION = (
 
 def decisions(data: Dataset) -> Iterator[Row]:
     """Yield one table row per council decision, using each session's latest minutes."""
-    for code, told in {d.about: d for d in data.of("session.minutes")}.items():
-        for decided in told.facts.get("decided", ()):
-            if data.is_mine(decided.get("code") or ""):
-                own = {name: decided.get(name) for name in (*_OF_DECISION, "quorum")}
-                yield {"session": code, "about": decided.get("code"), **own}
+    for code, entry in {event.about: event for event in data.of("session.minutes")}.items():
+        for decision in entry.facts.get("decided", ()):
+            if data.is_mine(decision.get("code") or ""):
+                columns = {name: decision.get(name) for name in (*_OF_DECISION, "quorum")}
+                yield {"session": code, "about": decision.get("code"), **columns}
 
 
 def rounds(data: Dataset) -> Iterator[Row]:
     """Yield one table row per voting round, with tally figures only if they were published after it closed."""
-    for told in data.of("round.frozen"):
+    for entry in data.of("round.frozen"):
         if data.only:
             continue
-        code, facts = told.about, told.facts
-        mine = {d.kind: d for d in data.told if d.about == code and d.about_kind == "round"}
-        closes = next((mine[k].facts.get("closes") for k in _CLOSES if k in mine), facts.get("closes_at"))
-        left_to_council = "round.too_few" in mine and data.undoes and not data.as_frozen
+        code, facts = entry.about, entry.facts
+        round_entries = {
+            event.kind: event for event in data.told if event.about == code and event.about_kind == "round"
+        }
+        closes = next(
+            (round_entries[kind].facts.get("closes") for kind in _CLOSES if kind in round_entries),
+            facts.get("closes_at"),
+        )
+        left_to_council = "round.too_few" in round_entries and data.undoes and not data.as_frozen
         row = {
             "code": code,
             "opens_at": instant(facts.get("opens_at")),
             "closes_at": instant(closes),
-            "extended": "round.extended" in mine,
-            "void": "round.voided" in mine,
+            "extended": "round.extended" in round_entries,
+            "void": "round.voided" in round_entries,
             "form": facts.get("form"),
             "choices": facts.get("most"),
             "rule": facts.get("rule"),
@@ -95,57 +108,60 @@ def rounds(data: Dataset) -> Iterator[Row]:
             "resolve_by": "council" if left_to_council else facts.get("resolve_by"),
             "url": f"{data.where.base}/rounds/{code}",
         }
-        yield row | _adopted(data, mine) | _after_closing(data, code, mine)
+        yield row | _adopted(data, round_entries) | _after_closing(data, code, round_entries)
 
 
-def _adopted(data: Dataset, mine: dict[str, Disclosure]) -> Row:
+def _adopted(data: Dataset, round_entries: dict[str, Disclosure]) -> Row:
     """Return a voting round's winners, amount spent and adoption time as open data columns, or an empty dict if it
     was not adopted.
 
-    `mine` holds the round's log entries by kind. This covers council-resolved rounds, which have no tally.
+    `round_entries` holds the round's log entries by kind. This covers council-resolved rounds, which have no tally.
     """
-    told = mine.get("round.adopted")
-    if told is None or data.only_counted or not data.exact:
+    entry = round_entries.get("round.adopted")
+    if entry is None or data.only_counted or not data.exact:
         return {}
     return {
-        "winners": told.facts.get("winners"),
-        "spent_cny": yuan(told.facts.get("spent")),
-        "adopted_at": instant(told.at),
+        "winners": entry.facts.get("winners"),
+        "spent_cny": yuan(entry.facts.get("spent")),
+        "adopted_at": instant(entry.at),
     }
 
 
 _CLOSES = ("round.extended", "round.opened")
 
 
-def _after_closing(data: Dataset, code: str, mine: dict[str, Disclosure]) -> Row:
+def _after_closing(data: Dataset, code: str, round_entries: dict[str, Disclosure]) -> Row:
     """Return a voting round's turnout and result as open data columns; empty if it has not closed.
 
-    `mine` holds its log entries by kind.
+    `round_entries` holds its log entries by kind.
     """
-    if "round.closed" not in mine:
+    if "round.closed" not in round_entries:
         return {}
-    row = {"closed_at": instant(mine["round.closed"].at), "voted": mine["round.closed"].facts.get("voted")}
-    if counted := mine.get("round.counted"):
+    row = {
+        "closed_at": instant(round_entries["round.closed"].at),
+        "voted": round_entries["round.closed"].facts.get("voted"),
+    }
+    if counted := round_entries.get("round.counted"):
         row |= {
             "ballots": counted.facts.get("ballots"),
             "winners": counted.facts.get("winners"),
             "spent_cny": yuan(counted.facts.get("spent")),
             "threshold": (counted.facts.get("least") or {}).get("score"),
         }
-    if adopted := mine.get("round.adopted"):
+    if adopted := round_entries.get("round.adopted"):
         row["adopted_at"] = instant(adopted.at)
-    resolved = [d for d in data.of("notice.D3") if d.facts.get("round") == code]
+    resolved = [event for event in data.of("notice.D3") if event.facts.get("round") == code]
     return row | ({"resolve_by": resolved[-1].facts.get("resolve_by")} if resolved else {})
 
 
 def results(data: Dataset) -> Iterator[Row]:
     """Yield one table row per project in each round's latest tally, in rank order."""
-    frozen = {d.about: d for d in data.of("round.frozen")}
-    void = {d.about for d in data.of("round.voided")}
-    for code, told in {d.about: d for d in data.of("round.counted")}.items():
-        result = told.facts.get("result") or {}
+    frozen = {event.about: event for event in data.of("round.frozen")}
+    void = {event.about for event in data.of("round.voided")}
+    for code, entry in {event.about: event for event in data.of("round.counted")}.items():
+        result = entry.facts.get("result") or {}
         terms = frozen[code].facts if code in frozen else {}
-        costs = {p["code"]: p["cost"] for p in terms.get("projects", ())}
+        costs = {line["code"]: line["cost"] for line in terms.get("projects", ())}
         scores = result.get("scores" if terms.get("form") in ("ranked", "points") else "votes", {})
         for rank, project in enumerate(result.get("order", ()), 1):
             if data.is_mine(project):
@@ -164,57 +180,57 @@ def results(data: Dataset) -> Iterator[Row]:
 
 def overdue(data: Dataset) -> Iterator[Row]:
     """Yield one table row per log entry that reports a missed deadline."""
-    endings = ("overdue", "keepers_late") if data.undoes else ("overdue",)
-    for told in data.told:
-        if told.kind.endswith(endings) and data.is_mine(told.about):
-            facts = told.facts
+    suffixes = ("overdue", "keepers_late") if data.undoes else ("overdue",)
+    for entry in data.told:
+        if entry.kind.endswith(suffixes) and data.is_mine(entry.about):
+            facts = entry.facts
             step = facts.get("step") or facts.get("what")
             holder = facts.get("held_by") or facts.get("holder") or facts.get("office")
             if data.undoes:
-                keepers = " ".join(one["role"] for one in facts.get("keepers", ()))
+                trustees = " ".join(trustee["role"] for trustee in facts.get("keepers", ()))
                 step = step or facts.get("overdue_step")
-                holder = holder or facts.get("responsible") or keepers
+                holder = holder or facts.get("responsible") or trustees
             yield {
-                "at": instant(told.at),
-                "about_kind": told.about_kind,
-                "about": told.about,
-                "step": step or told.kind.removesuffix(".overdue"),
+                "at": instant(entry.at),
+                "about_kind": entry.about_kind,
+                "about": entry.about,
+                "step": step or entry.kind.removesuffix(".overdue"),
                 "holder": holder,
                 "due_at": instant(facts.get("until") or facts.get("due_at") or facts.get("due")),
-                "text": told.text,
-                "disclosure": told.id,
+                "text": entry.text,
+                "disclosure": entry.id,
             }
 
 
 def findings(data: Dataset) -> Iterator[Row]:
     """Yield one open data table row per oversight finding, in its latest published state."""
     rows: dict[str, Row] = {}
-    for told in data.told:
-        if told.kind.startswith("finding.") and "finding" in told.facts and data.is_mine(told.about):
-            code = told.facts["finding"]
-            row = rows.setdefault(code, {"code": code, "about_kind": told.about_kind, "about": told.about})
+    for entry in data.told:
+        if entry.kind.startswith("finding.") and "finding" in entry.facts and data.is_mine(entry.about):
+            code = entry.facts["finding"]
+            row = rows.setdefault(code, {"code": code, "about_kind": entry.about_kind, "about": entry.about})
             row |= {
-                "state": told.facts.get("state"),
-                "answers": told.facts.get("answers"),
-                "updated_at": instant(told.at),
+                "state": entry.facts.get("state"),
+                "answers": entry.facts.get("answers"),
+                "updated_at": instant(entry.at),
             }
-            if told.kind == "finding.raised":
-                row |= {"severity": told.facts.get("severity"), "raised_at": instant(told.at)}
+            if entry.kind == "finding.raised":
+                row |= {"severity": entry.facts.get("severity"), "raised_at": instant(entry.at)}
     yield from rows.values()
 
 
 def disclosures(data: Dataset) -> Iterator[Row]:
     """Yield one table row per log entry in the dataset."""
-    for told in data.told:
-        if data.is_mine(told.about):
+    for entry in data.told:
+        if data.is_mine(entry.about):
             yield {
-                "log": told.log,
-                "index": told.index,
-                "at": instant(told.at),
-                "kind": told.kind,
-                "about_kind": told.about_kind,
-                "about": told.about,
-                "text": told.text,
-                "supersedes": told.supersedes,
-                "url": f"{data.where.base}/disclosures/{told.log}/{told.index}",
+                "log": entry.log,
+                "index": entry.index,
+                "at": instant(entry.at),
+                "kind": entry.kind,
+                "about_kind": entry.about_kind,
+                "about": entry.about,
+                "text": entry.text,
+                "supersedes": entry.supersedes,
+                "url": f"{data.where.base}/disclosures/{entry.log}/{entry.index}",
             }

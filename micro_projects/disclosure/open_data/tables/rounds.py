@@ -10,14 +10,14 @@ ENDINGS = {"pb": "records.pb", "csv": "records.csv", "json": "result.json", "rou
 
 def _found(data: Dataset) -> dict[str, bytes]:
     """Return the published files of the dataset's closed rounds, by name."""
-    closed = {told.about for told in data.of("round.closed")}
+    closed = {entry.about for entry in data.of("round.closed")}
     files = {}
-    for told in data.told:
-        code = told.facts.get("round")
-        if told.files and code in closed and not data.only:
-            for ending, part in ENDINGS.items():
-                if part in told.files:
-                    files[f"rounds/{code}.{ending}"] = told.files[part]
+    for entry in data.told:
+        code = entry.facts.get("round")
+        if entry.files and code in closed and not data.only:
+            for extension, part in ENDINGS.items():
+                if part in entry.files:
+                    files[f"rounds/{code}.{extension}"] = entry.files[part]
     return files
 
 

@@ -118,8 +118,8 @@ def table_json(data: Dataset, name: str) -> bytes:
 def as_json(value: dict[str, Any]) -> bytes:
     """Serialise a dict as UTF-8 JSON with one line per top-level key and list element, so that it diffs well."""
     lines = (
-        f"{_dumped(name)}: {_lines(one) if isinstance(one, list) else _dumped(one)}"
-        for name, one in value.items()
+        f"{_dumped(name)}: {_lines(item) if isinstance(item, list) else _dumped(item)}"
+        for name, item in value.items()
     )
     return ("{\n" + ",\n".join(lines) + "\n}\n").encode()
 

@@ -21,8 +21,8 @@ def amount(fen: int) -> dict[str, int | float | str]:
 
     Exact yuan amounts are integers; others are floats, which print exactly below 2**53 fen.
     """
-    whole, rest = divmod(fen, 100)
-    return {"amount": fen / 100 if rest else whole, "currency": CURRENCY}
+    whole_yuan, rest = divmod(fen, 100)
+    return {"amount": fen / 100 if rest else whole_yuan, "currency": CURRENCY}
 
 
 def instant(at: datetime | str | None) -> str:
@@ -31,14 +31,14 @@ def instant(at: datetime | str | None) -> str:
     """
     if not at:
         return ""
-    read = datetime.fromisoformat(at) if isinstance(at, str) else at
-    return read.astimezone(ZONE).isoformat(timespec="seconds")
+    parsed = datetime.fromisoformat(at) if isinstance(at, str) else at
+    return parsed.astimezone(ZONE).isoformat(timespec="seconds")
 
 
 def local_day(at: datetime | str) -> date:
     """Return the local date of a datetime or ISO timestamp."""
-    read = datetime.fromisoformat(at) if isinstance(at, str) else at
-    return read.astimezone(ZONE).date()
+    parsed = datetime.fromisoformat(at) if isinstance(at, str) else at
+    return parsed.astimezone(ZONE).date()
 
 
 def midnight(on: str) -> str:

@@ -37,12 +37,18 @@ def enter_account(by: Actor, holder: str, details: Details, now: datetime) -> Pa
     The previously confirmed account stays in use until then. Raises `Refused` if `holder` is not the contractor's
     registered name.
     """
-    office = require_found(next((h for h in by.holdings if h.role == "contractor"), None), NOT_ALLOWED)
+    office = require_found(
+        next((holding for holding in by.holdings if holding.role == "contractor"), None), NOT_ALLOWED
+    )
     permit(by, "bank.enter_account", office.place_id, office.path)
-    firm = require_found(award_queries.contractor_of(by.id), refusals.NO_FIRM)
-    require(rules.same_name(holder, firm.name), refusals.NOT_THE_FIRM, typed=holder, name=firm.name)
-    live = queries.live_accounts(contractor=firm.id)
-    account, is_new = _enter(by, firm.name, details, live, now, contractor_id=firm.id, pledge_id=None)
+    contractor = require_found(award_queries.contractor_of(by.id), refusals.NO_FIRM)
+    require(
+        rules.same_name(holder, contractor.name), refusals.NOT_THE_FIRM, typed=holder, name=contractor.name
+    )
+    live_accounts = queries.live_accounts(contractor=contractor.id)
+    account, is_new = _enter(
+        by, contractor.name, details, live_accounts, now, contractor_id=contractor.id, pledge_id=None
+    )
     if is_new:
         inbox.send_notification(
             [by.id],
@@ -60,10 +66,14 @@ def enter_project_account(
     """Record the account of a staff member to be reimbursed or of a provider on paper, pending verification."""
     permit(by, "project.enter_account", project.place_id, project.path)
     parties.require_contractor(by, project)
-    firm = parties.firm_of(by, project)
-    require(rules.same_name(holder, firm.name), refusals.NOT_THE_FIRM, typed=holder, name=firm.name)
-    live = queries.live_accounts(contractor=firm.id)
-    return _enter(by, firm.name, details, live, now, contractor_id=firm.id, pledge_id=None)[0]
+    contractor = parties.firm_of(by, project)
+    require(
+        rules.same_name(holder, contractor.name), refusals.NOT_THE_FIRM, typed=holder, name=contractor.name
+    )
+    live_accounts = queries.live_accounts(contractor=contractor.id)
+    return _enter(
+        by, contractor.name, details, live_accounts, now, contractor_id=contractor.id, pledge_id=None
+    )[0]
 
 
 def enter_refund_account(
@@ -74,20 +84,20 @@ def enter_refund_account(
     Raises `Refused` if an organisation's account is in another name.
     """
     permit(by, "bank.enter_refund_account", project.place_id, project.path)
-    typed = details.holder
-    is_theirs = pledge.party != "organisation" or rules.same_name(typed, pledge.name)
-    require(is_theirs, refusals.NOT_THE_CONTRIBUTOR, typed=typed, name=pledge.name)
-    live = queries.live_accounts(pledge=pledge.id)
-    return _enter(by, pledge.name, details, live, now, contractor_id=None, pledge_id=pledge.id)[0]
+    holder = details.holder
+    name_matches = pledge.party != "organisation" or rules.same_name(holder, pledge.name)
+    require(name_matches, refusals.NOT_THE_CONTRIBUTOR, typed=holder, name=pledge.name)
+    live_accounts = queries.live_accounts(pledge=pledge.id)
+    return _enter(by, pledge.name, details, live_accounts, now, contractor_id=None, pledge_id=pledge.id)[0]
 
 
 def _enter(
     by: Actor,
     holder: str,
     details: Details,
-    live: dict[str, PayeeAccount],
+    live_accounts: dict[str, PayeeAccount],
     now: datetime,
-    **whose: int | None,
+    **owner: int | None,
 ) -> tuple[PayeeAccount, bool]:
     """Store a payee account, replacing any pending one, and return (account, is new).
 
@@ -98,14 +108,14 @@ def _enter(
     details = replace(details, number=number, bank_code=bank_code)
     require(rules.is_account_number(number), refusals.NOT_A_NUMBER)
     wrapped = require_found(people.key_of(by.id), refusals.NO_FIRM)
-    waiting, same = live.get("entered"), _same(live, holder, details)
-    require(same is None or (waiting is not None and same is not waiting), refusals.SAME_ACCOUNT)
-    if waiting is not None:
-        apply_transition(waiting, PAYEE_ACCOUNT, "replace", by=by, at=now)
-    if same is not None:
-        return same, False
+    pending, identical = live_accounts.get("entered"), _same(live_accounts, holder, details)
+    require(identical is None or (pending is not None and identical is not pending), refusals.SAME_ACCOUNT)
+    if pending is not None:
+        apply_transition(pending, PAYEE_ACCOUNT, "replace", by=by, at=now)
+    if identical is not None:
+        return identical, False
     account = PayeeAccount(
-        **whose,
+        **owner,
         person_id=by.id,
         holder=holder,
         sealed=seals.seal(wrapped, seals.PAYEE, details),
@@ -119,15 +129,15 @@ def _enter(
     )
     db.session.add(account)
     db.session.flush()
-    journal.write_audit_entry(by, "bank.enter_account", None, now, account=account.id, **whose)
+    journal.write_audit_entry(by, "bank.enter_account", None, now, account=account.id, **owner)
     return account, True
 
 
-def _same(live: dict[str, PayeeAccount], holder: str, details: Details) -> PayeeAccount | None:
-    """Return the bank account in `live` (a payee's accounts by state) with the same holder and decrypted details,
+def _same(live_accounts: dict[str, PayeeAccount], holder: str, details: Details) -> PayeeAccount | None:
+    """Return the bank account in `live_accounts` (a payee's accounts by state) with the same holder and decrypted details,
     or None.
     """
-    for account in live.values():
+    for account in live_accounts.values():
         wrapped = people.key_of(account.person_id)
         if wrapped is None or account.holder != holder:
             continue
@@ -154,12 +164,12 @@ def confirm_account(
     require(by.id != account.person_id, NOT_ALLOWED)
     require_untied(by.id, account.contractor_id, now)
     accounts.require_own_hand(by, now)
-    other = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
-    require(seals.number_index(heard) == account.number_index, other)
+    mismatch_error = refusals.HEARD_OTHER if account.contractor_id else refusals.HEARD_OTHER_REFUND
+    require(seals.number_index(heard) == account.number_index, mismatch_error)
     require(not queries.is_used_elsewhere(account), refusals.ACCOUNT_ELSEWHERE)
-    live = queries.live_accounts(contractor=account.contractor_id, pledge=account.pledge_id)
-    if (before := live.get("confirmed")) is not None:
-        apply_transition(before, PAYEE_ACCOUNT, "replace", by=by, at=now)
+    live_accounts = queries.live_accounts(contractor=account.contractor_id, pledge=account.pledge_id)
+    if (previous := live_accounts.get("confirmed")) is not None:
+        apply_transition(previous, PAYEE_ACCOUNT, "replace", by=by, at=now)
     account.checked_by, account.checked_at, account.called = by.id, now, called
     apply_transition(account, PAYEE_ACCOUNT, "confirm", by=by, at=now)
     sentence = notifications.CONFIRMED if account.contractor_id else notifications.CONFIRMED_REFUND
@@ -179,16 +189,16 @@ def refuse_account(
 
 
 def _tell(
-    whose: queries.Served | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
+    owner: queries.Served | SubjectRow, account: PayeeAccount, sentence: Sentence, now: datetime
 ) -> None:
     """Notify the contractor, or the person who entered a refund account, of the verification result."""
-    if isinstance(whose, SubjectRow):
-        inbox.send_notification([account.person_id], sentence, f"/projects/{whose.code}/sources", now)
-    elif whose.firm.on_paper or whose.firm.kind == "staff":
-        page = f"/contractors/{whose.firm.credit_code}"
-        inbox.send_notification({account.person_id, whose.firm.person_id}, sentence, page, now)
+    if isinstance(owner, SubjectRow):
+        inbox.send_notification([account.person_id], sentence, f"/projects/{owner.code}/sources", now)
+    elif owner.firm.on_paper or owner.firm.kind == "staff":
+        page = f"/contractors/{owner.firm.credit_code}"
+        inbox.send_notification({account.person_id, owner.firm.person_id}, sentence, page, now)
     else:
-        inbox.send_notification([whose.firm.person_id], sentence, "/contractor/account", now)
+        inbox.send_notification([owner.firm.person_id], sentence, "/contractor/account", now)
 
 
 def open_account(by: Actor, place: Place, holder: str, details: Details, now: datetime) -> PayingAccount:
@@ -199,11 +209,11 @@ def open_account(by: Actor, place: Place, holder: str, details: Details, now: da
     permit(by, "bank.open_account", place.id, place.path)
     details = Details(rules.digits(details.number), details.bank, rules.digits(details.bank_code))
     require(rules.is_account_number(details.number), refusals.NOT_A_NUMBER)
-    other = queries.overlapping(place)
-    require(other is None, refusals.OVERLAPS, place=other)
-    before = queries.paying_account(place.id)
-    if before is not None:
-        before.closed_at = now
+    overlapping_place = queries.overlapping(place)
+    require(overlapping_place is None, refusals.OVERLAPS, place=overlapping_place)
+    previous = queries.paying_account(place.id)
+    if previous is not None:
+        previous.closed_at = now
         db.session.flush()
     wrapped = people.vault().new_key()
     account = PayingAccount(

@@ -37,14 +37,19 @@ def counting(
     """Return the bank accounts of a contractor or pledge that await verification or are usable in the name `payee`,
     keyed by state (`entered`, `confirmed`).
     """
-    whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
-    return {one.state: one for one in db.session.scalars(select(PayeeAccount).where(whose, counts(payee)))}
+    owner_filter = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
+    return {
+        account.state: account
+        for account in db.session.scalars(select(PayeeAccount).where(owner_filter, counts(payee)))
+    }
 
 
 def refused(*, contractor: int | None = None, pledge: int | None = None) -> PayeeAccount | None:
     """Return the latest bank account of a contractor or pledge if finance rejected it, otherwise None."""
-    whose = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
-    last = db.session.scalar(select(PayeeAccount).where(whose).order_by(PayeeAccount.id.desc()).limit(1))
+    owner_filter = PayeeAccount.pledge_id == pledge if pledge else PayeeAccount.contractor_id == contractor
+    last = db.session.scalar(
+        select(PayeeAccount).where(owner_filter).order_by(PayeeAccount.id.desc()).limit(1)
+    )
     return last if last is not None and last.state == "refused" else None
 
 
@@ -53,20 +58,23 @@ def last_entered(accounts: Iterable[PayingAccount]) -> dict[int, PayingAccount]:
 
     To the bank those records are one account.
     """
-    in_order = sorted(accounts, key=lambda one: one.id)
-    keys = {one: (one.place_id, seals.details(one.wrapped, seals.OWN, one.sealed).number) for one in in_order}
-    last = {key: one for one, key in keys.items()}
-    return {one.id: last[key] for one, key in keys.items()}
+    in_order = sorted(accounts, key=lambda account: account.id)
+    keys = {
+        account: (account.place_id, seals.details(account.wrapped, seals.OWN, account.sealed).number)
+        for account in in_order
+    }
+    last = {key: account for account, key in keys.items()}
+    return {account.id: last[key] for account, key in keys.items()}
 
 
 def working(there: ColumnElement[bool]) -> Subquery:
     """Build a subquery of (contractor id, project id, area id, area path) for contracts and repair jobs whose
     project meets the condition `there`.
     """
-    each = (
+    selects = (
         select(model.contractor_id, model.project_id, SubjectRow.place_id, SubjectRow.path)
         .join(SubjectRow, SubjectRow.id == model.project_id)
         .where(there)
         for model in (Contract, Mending)
     )
-    return union_all(*each).subquery()
+    return union_all(*selects).subquery()

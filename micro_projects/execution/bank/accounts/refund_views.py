@@ -41,15 +41,15 @@ def refund_account(code: str, number: int) -> Any:
     form = Account(holder=pledge.name if pledge.party == "organisation" else "")
     form.bank.description = _("照出资协议填写，要写到支行。")
 
-    def details() -> Details:
+    def read_details() -> Details:
         """Return the account details submitted in the form."""
-        typed = form.number.data, form.bank.data, form.bank_code.data, form.holder.data
-        return Details(*(one or "" for one in typed))
+        values = form.number.data, form.bank.data, form.bank_code.data, form.holder.data
+        return Details(*(value or "" for value in values))
 
     return handle_bank_form(
         "execution/bank/accounts/refund_account.html",
         form,
-        lambda now: actions.enter_refund_account(get_actor(), project, pledge, details(), now),
+        lambda now: actions.enter_refund_account(get_actor(), project, pledge, read_details(), now),
         lambda: url_for("bank.refund_account", code=code, number=number),
         pledge=pledge,
         sources=url_for("funds.sources", code=code),
@@ -64,13 +64,13 @@ def refund_account(code: str, number: int) -> Any:
 def check_refund_account(code: str, number: int) -> Any:
     """Show or process the form on which finance verifies a refund account by call-back."""
     project, pledge = _mine(code, number, "bank.check_account")
-    live = account_queries.counting(pledge.name, pledge=pledge.id)
-    said = {"pledge": pledge, "live": live, "sources": url_for("funds.sources", code=code)}
-    waiting = live.get("entered")
-    if waiting is None and request.method != "POST":
-        said["refused"] = account_queries.refused(pledge=pledge.id)
-        return render_template("execution/bank/accounts/check_refund_account.html", waiting=None, **said)
-    account, form = require_found(waiting, refusals.NOT_WAITING), HeardBack()
+    live_accounts = account_queries.counting(pledge.name, pledge=pledge.id)
+    context = {"pledge": pledge, "live": live_accounts, "sources": url_for("funds.sources", code=code)}
+    pending = live_accounts.get("entered")
+    if pending is None and request.method != "POST":
+        context["refused"] = account_queries.refused(pledge=pledge.id)
+        return render_template("execution/bank/accounts/check_refund_account.html", waiting=None, **context)
+    account, form = require_found(pending, refusals.NOT_WAITING), HeardBack()
     return handle_bank_form(
         "execution/bank/accounts/check_refund_account.html",
         form,
@@ -80,7 +80,7 @@ def check_refund_account(code: str, number: int) -> Any:
         lambda: url_for("bank.check_refund_account", code=code, number=number),
         waiting=account,
         refuse=url_for("bank.refuse_refund_account", code=code, number=number),
-        **said,
+        **context,
     )
 
 

@@ -18,14 +18,20 @@ from micro_projects.kernel.refusal import require, require_found
 from micro_projects.web.context import get_actor
 
 
-def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **words: Any) -> Any:
+def refuse(
+    whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, back: str, **context: Any
+) -> Any:
     """Show or process the form on which finance rejects the payee bank account `waiting`, then redirect to `back`.
 
     Raises `Refused` if none is pending or another account was entered after the form was shown.
     """
     account, form = require_found(waiting, refusals.NOT_WAITING), Reason()
-    meant = f"{account.tail} {account.entered_at.isoformat()}"
-    require(request.form.get("meant", meant) == meant, refusals.ENTERED_ANEW, tail=account.tail)
+    account_version = f"{account.tail} {account.entered_at.isoformat()}"
+    require(
+        request.form.get("meant", account_version) == account_version,
+        refusals.ENTERED_ANEW,
+        tail=account.tail,
+    )
     return handle_bank_form(
         "execution/bank/reason.html",
         form,
@@ -34,6 +40,6 @@ def refuse(whose: queries.Served | SubjectRow, waiting: PayeeAccount | None, bac
         title=_("尾号%(tail)s的账户没有通过核实", tail=account.tail),
         label=pgettext("button", "不通过"),
         back=back,
-        meant=meant,
-        **words,
+        meant=account_version,
+        **context,
     )

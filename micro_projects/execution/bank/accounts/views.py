@@ -28,27 +28,27 @@ def _details(form: Account) -> Details:
     return Details(form.number.data or "", form.bank.data or "", form.bank_code.data or "")
 
 
-def _can_be_paid(firm: Contractor) -> bool:
+def _can_be_paid(contractor: Contractor) -> bool:
     """Return whether the contractor has a confirmed, usable bank account."""
-    return "confirmed" in account_queries.counting(firm.name, contractor=firm.id)
+    return "confirmed" in account_queries.counting(contractor.name, contractor=contractor.id)
 
 
 @bp.route("/contractor/account", methods=["GET", "POST"])
 @allow("bank.enter_account")
 def firm_account() -> Any:
     """Show or process the form on which a contractor enters its bank account."""
-    firm = award_queries.contractor_of(get_actor().id)
-    if firm is None:
+    contractor = award_queries.contractor_of(get_actor().id)
+    if contractor is None:
         return redirect(url_for("projects.register_contractor"), 303)
-    form = Account(holder=firm.name)
+    form = Account(holder=contractor.name)
     return handle_bank_form(
         "execution/bank/accounts/firm_account.html",
         form,
         lambda now: actions.enter_account(get_actor(), form.holder.data or "", _details(form), now),
         lambda: url_for("bank.firm_account"),
-        firm=firm,
-        live=account_queries.counting(firm.name, contractor=firm.id),
-        refused=account_queries.refused(contractor=firm.id),
+        firm=contractor,
+        live=account_queries.counting(contractor.name, contractor=contractor.id),
+        refused=account_queries.refused(contractor=contractor.id),
         states=PAYEE_ACCOUNT_STATES,
     )
 
@@ -57,33 +57,33 @@ def firm_account() -> Any:
 @allow("bank.check_account")
 def check_account(credit_code: str) -> Any:
     """Show or process the form on which finance verifies a contractor's account by call-back."""
-    firm = queries.served(credit_code, get_actor())
-    live = queries.live_accounts(contractor=firm.firm.id)
-    waiting = live.get("entered")
-    if waiting is None and request.method != "POST":
+    contractor = queries.served(credit_code, get_actor())
+    live_accounts = queries.live_accounts(contractor=contractor.firm.id)
+    pending = live_accounts.get("entered")
+    if pending is None and request.method != "POST":
         return render_template(
             "execution/bank/accounts/check_account.html",
-            firm=firm.firm,
-            live=account_queries.counting(firm.firm.name, contractor=firm.firm.id),
+            firm=contractor.firm,
+            live=account_queries.counting(contractor.firm.name, contractor=contractor.firm.id),
             waiting=None,
-            refused=account_queries.refused(contractor=firm.firm.id),
+            refused=account_queries.refused(contractor=contractor.firm.id),
         )
-    account = require_found(waiting, refusals.NOT_WAITING)
-    require_untied(get_actor().id, firm.firm.id, now())
-    known = queries.last_called(firm.firm.id)
-    form = CalledBack(called=known or firm.firm.phone)
+    account = require_found(pending, refusals.NOT_WAITING)
+    require_untied(get_actor().id, contractor.firm.id, now())
+    last_phone = queries.last_called(contractor.firm.id)
+    form = CalledBack(called=last_phone or contractor.firm.phone)
     return handle_bank_form(
         "execution/bank/accounts/check_account.html",
         form,
         lambda now: actions.confirm_account(
-            get_actor(), firm, account, form.heard.data or "", form.called.data or "", now
+            get_actor(), contractor, account, form.heard.data or "", form.called.data or "", now
         ),
         lambda: url_for("bank.check_account", credit_code=credit_code),
-        firm=firm.firm,
-        live=live,
+        firm=contractor.firm,
+        live=live_accounts,
         waiting=account,
-        known=known,
-        outdated=not _can_be_paid(firm.firm),
+        known=last_phone,
+        outdated=not _can_be_paid(contractor.firm),
     )
 
 
@@ -91,15 +91,15 @@ def check_account(credit_code: str) -> Any:
 @allow("bank.check_account")
 def refuse_account(credit_code: str) -> Any:
     """Show or process the form for rejecting a contractor's pending bank account."""
-    firm = queries.served(credit_code, get_actor())
+    contractor = queries.served(credit_code, get_actor())
     return refusal_pages.refuse(
-        firm,
-        queries.live_accounts(contractor=firm.firm.id).get("entered"),
+        contractor,
+        queries.live_accounts(contractor=contractor.firm.id).get("entered"),
         url_for("bank.check_account", credit_code=credit_code),
         lede=_("这个账户不会用来付款。以前核实过的账户照常使用。")
-        if _can_be_paid(firm.firm)
+        if _can_be_paid(contractor.firm)
         else _("这个账户不会用来付款。"),
-        above=(firm.firm.name, url_for("projects.contractor", credit_code=credit_code)),
+        above=(contractor.firm.name, url_for("projects.contractor", credit_code=credit_code)),
     )
 
 
@@ -107,14 +107,14 @@ def refuse_account(credit_code: str) -> Any:
 @allow("bank.open_account")
 def paying_account(place: str) -> Any:
     """Show or process the form for registering the account that pays the area's projects."""
-    here = get_permitted_place(place, "bank.open_account")
-    account = queries.paying_account(here.id)
+    area = get_permitted_place(place, "bank.open_account")
+    account = queries.paying_account(area.id)
     form = Account(holder=account.holder if account else "")
     return handle_bank_form(
         "execution/bank/accounts/paying_account.html",
         form,
-        lambda now: actions.open_account(get_actor(), here, form.holder.data or "", _details(form), now),
+        lambda now: actions.open_account(get_actor(), area, form.holder.data or "", _details(form), now),
         lambda: url_for("bank.overview", place=place),
-        place=here,
+        place=area,
         paying=account,
     )

@@ -26,29 +26,32 @@ def reconcile(by: Actor, cycle: Cycle, until: datetime, now: datetime) -> None:
     `until`.
     """
     permit(by, "bank.reconcile", cycle.place_id, cycle.path)
-    compared = difference_queries.comparison(cycle, until)
-    known = difference_queries.coverage(cycle.path)
+    comparison = difference_queries.comparison(cycle, until)
+    coverage = difference_queries.coverage(cycle.path)
     last = (until - timedelta(seconds=1)).astimezone(ZONE)
-    sums = {"ledger": compared.ledger.paid, "bank": compared.bank.paid}
+    sums = {"ledger": comparison.ledger.paid, "bank": comparison.bank.paid}
     month = {"year": last.year, "month": last.month}
     sentence = build_message(AGREES, **month, **sums)
-    if compared.count:
-        sentence = build_message(DIFFERS, **month, **sums, count=compared.count, sum=compared.sum)
+    if comparison.count:
+        sentence = build_message(DIFFERS, **month, **sums, count=comparison.count, sum=comparison.sum)
     disclose_about(
         cycle,
         "bank.reconciled",
         sentence,
         now,
         facts={
-            "bank_paid": compared.bank.paid.fen,
-            "bank_received": compared.bank.received.fen,
+            "bank_paid": comparison.bank.paid.fen,
+            "bank_received": comparison.bank.received.fen,
             "cycle": cycle.code,
-            "ledger_paid": compared.ledger.paid.fen,
-            "ledger_received": compared.ledger.received.fen,
-            "not_in_bank": {"fen": total(compared.not_in_bank).fen, "size": len(compared.not_in_bank)},
-            "not_in_ledger": {"fen": total(compared.not_in_ledger).fen, "size": len(compared.not_in_ledger)},
-            "statements_until": known.until.isoformat() if known else None,
+            "ledger_paid": comparison.ledger.paid.fen,
+            "ledger_received": comparison.ledger.received.fen,
+            "not_in_bank": {"fen": total(comparison.not_in_bank).fen, "size": len(comparison.not_in_bank)},
+            "not_in_ledger": {
+                "fen": total(comparison.not_in_ledger).fen,
+                "size": len(comparison.not_in_ledger),
+            },
+            "statements_until": coverage.until.isoformat() if coverage else None,
             "until": until.isoformat(),
         },
     )
-    journal.write_audit_entry(by, "bank.reconcile", cycle.ref, now, differences=compared.count)
+    journal.write_audit_entry(by, "bank.reconcile", cycle.ref, now, differences=comparison.count)

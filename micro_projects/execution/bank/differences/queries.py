@@ -33,16 +33,16 @@ def comparison(cycle: Cycle, until: datetime | None = None) -> Comparison:
 
     Each side is cut off by its own dates.
     """
-    every = ledger_queries.of_cycle(cycle.id)
-    rows = [row for row in every if until is None or row.at < until]
-    apart = _booked_apart(cycle.id, until) if until else {}
-    shown = [row.amount for row in rows if row.shown and row.id not in apart]
-    open_ = ledger_queries.grouped([row for row in rows if not row.shown or row.id in apart], {}, {})
+    all_postings = ledger_queries.of_cycle(cycle.id)
+    rows = [row for row in all_postings if until is None or row.at < until]
+    straddling = _booked_apart(cycle.id, until) if until else {}
+    matched_amounts = [row.amount for row in rows if row.shown and row.id not in straddling]
+    unmatched = ledger_queries.grouped([row for row in rows if not row.shown or row.id in straddling], {}, {})
     later = ledger_queries.grouped(
-        [row for row in every if until and row.at >= until and row.id in apart], {}, {}
+        [row for row in all_postings if until and row.at >= until and row.id in straddling], {}, {}
     )
-    early = [Foreign(apart[one.postings[0]], one.amount) for one in later]
-    return compare(shown, open_, [*_foreign(cycle, rows[0].at, until), *early] if rows else [])
+    early = [Foreign(straddling[movement.postings[0]], movement.amount) for movement in later]
+    return compare(matched_amounts, unmatched, [*_foreign(cycle, rows[0].at, until), *early] if rows else [])
 
 
 def _booked_apart(cycle_id: int, until: datetime) -> dict[int, date]:
@@ -68,21 +68,21 @@ def _foreign(cycle: Cycle, since: datetime, until: datetime | None) -> list[Fore
     money is listed with an equal outgoing amount.
     """
     first, end = since.astimezone(ZONE).date(), until.astimezone(ZONE).date() if until else None
-    asked = _select_foreign(
+    statement = _select_foreign(
         cycle.id, people.list_ancestor_paths(cycle.path), first, end, ended=until is not None
     )
-    found: dict[int, Foreign] = {}
-    out: dict[int, Foreign] = {}
-    for on, amount, ground, returned_id, line, recorded, is_called in db.session.execute(*asked):
+    lines: dict[int, Foreign] = {}
+    outgoing: dict[int, Foreign] = {}
+    for on, amount, ground, returned_id, line, recorded, is_called in db.session.execute(*statement):
         if ground == SENT_BACK and amount > ZERO:
-            out[line] = Foreign(on, -amount, SENT_BACK)
+            outgoing[line] = Foreign(on, -amount, SENT_BACK)
         if recorded and is_near(on, recorded) and returned_id is None and (is_called or ground != SENT_BACK):
-            found[line] = Foreign(on, amount, STRUCK)
-        elif line not in found:
-            found[line] = Foreign(on, amount, ground or "", returned_id is not None and ground != SENT_BACK)
-    others = [one for one in found.values() if one.ground != SENT_BACK]
-    back = [one for one in found.values() if one.ground == SENT_BACK and one.amount > ZERO]
-    return [*others, *out.values(), *back]
+            lines[line] = Foreign(on, amount, STRUCK)
+        elif line not in lines:
+            lines[line] = Foreign(on, amount, ground or "", returned_id is not None and ground != SENT_BACK)
+    others = [item for item in lines.values() if item.ground != SENT_BACK]
+    returned = [item for item in lines.values() if item.ground == SENT_BACK and item.amount > ZERO]
+    return [*others, *outgoing.values(), *returned]
 
 
 @built_once
@@ -95,15 +95,22 @@ def _select_foreign(
     Rows are (booking date, amount, explanation code, returned payment id, line id, time of a cancelled posting of
     equal amount, whether only finance's word makes it a return).
     """
-    struck = select_struck().where(Strike.cycle_id == cycle_id).subquery()
+    reversed_income = select_struck().where(Strike.cycle_id == cycle_id).subquery()
     match = and_(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
-    said = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
+    ground = case((BankMatch.sent_back, SENT_BACK), else_=BankMatch.ground)
     query = (
-        select(BankLine.booked_on, BankLine.amount, said, BankLine.returned_id, BankLine.id, struck.c.at)
+        select(
+            BankLine.booked_on,
+            BankLine.amount,
+            ground,
+            BankLine.returned_id,
+            BankLine.id,
+            reversed_income.c.at,
+        )
         .add_columns(back_queries.called_back())
         .join(PayingAccount, PayingAccount.id == BankLine.account_id)
         .outerjoin(BankMatch, match)
-        .outerjoin(struck, struck.c.amount == BankLine.amount)
+        .outerjoin(reversed_income, reversed_income.c.amount == BankLine.amount)
         .where(
             PayingAccount.path.in_(paths),
             BankMatch.posting_id.is_(None),
@@ -136,23 +143,23 @@ def coverage(path: str, gaps_since: date = date.min) -> Coverage | None:
         .outerjoin(BankStatement, BankStatement.account_id == PayingAccount.id)
         .where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
     )
-    of: dict[PayingAccount, list[Covered]] = {}
+    periods_by_account: dict[PayingAccount, list[Covered]] = {}
     rows: Sequence[Any] = db.session.execute(query).all()
-    entered = last_entered({row[0] for row in rows})
-    came = {(row[0], row[1]) for row in rows}
+    latest_accounts = last_entered({row[0] for row in rows})
+    imported = {(row[0], row[1]) for row in rows}
     for account, digest, *rest in rows:
-        if digest is not None and (account, digest_after(digest)) not in came:
-            of.setdefault(entered[account.id], []).append(Covered(*rest))
-    if not of:
+        if digest is not None and (account, digest_after(digest)) not in imported:
+            periods_by_account.setdefault(latest_accounts[account.id], []).append(Covered(*rest))
+    if not periods_by_account:
         return None
-    gaps = [gap for those in of.values() if (gap := gap_after(those, gaps_since))]
-    for account, those in of.items():
-        last = max(one.until for one in those)
+    gaps = [gap for periods in periods_by_account.values() if (gap := gap_after(periods, gaps_since))]
+    for account, periods in periods_by_account.items():
+        last = max(period.until for period in periods)
         closed_on = account.closed_at.astimezone(ZONE).date() if account.closed_at else None
         if closed_on and last < closed_on and closed_on >= gaps_since:
             gaps.append(last)
-    every = [one for those in of.values() for one in those]
-    since, until = min(one.since for one in every), max(one.until for one in every)
+    all_periods = [period for periods in periods_by_account.values() for period in periods]
+    since, until = min(period.since for period in all_periods), max(period.until for period in all_periods)
     return Coverage(since, until, min(gaps, default=None))
 
 
@@ -196,15 +203,15 @@ def _compared_cycles() -> Executable:
         .subquery()
     )
     opened = select(PayingAccount.place_id, func.min(PayingAccount.opened_at).label("at"))
-    above = aliased(Place)
+    parent = aliased(Place)
     query = (
         select(SubjectRow.id, last.c.at)
         .outerjoin(last, last.c.cycle_id == SubjectRow.id)
         .join(Place, Place.id == SubjectRow.place_id)
-        .outerjoin(above, above.id == Place.parent_id)
+        .outerjoin(parent, parent.id == Place.parent_id)
         .where(SubjectRow.kind == "cycle")
     )
-    for place_id in (Place.id, Place.parent_id, above.parent_id):  # community, sub-district, district
+    for place_id in (Place.id, Place.parent_id, parent.parent_id):  # community, sub-district, district
         first = opened.group_by(PayingAccount.place_id).subquery()
         query = query.outerjoin(first, first.c.place_id == place_id).add_columns(first.c.at)
     return query

@@ -62,17 +62,17 @@ class Comparison:
 
 def total(those: Sequence[Movement | Foreign]) -> Money:
     """Return the sum of the entries' absolute amounts."""
-    return Money(sum(abs(one.amount.fen) for one in those))
+    return Money(sum(abs(entry.amount.fen) for entry in those))
 
 
 def sums(lines: Sequence[Foreign]) -> dict[tuple[str, bool], Side]:
     """Return the paid and received totals of bank lines that have no ledger posting, keyed by (explanation code,
     whether returned). Only these totals are public.
     """
-    of: dict[tuple[str, bool], list[Money]] = {}
+    amounts_by_ground: dict[tuple[str, bool], list[Money]] = {}
     for line in lines:
-        of.setdefault((line.ground, line.came_back), []).append(line.amount)
-    return {key: Side(went_out(amounts), came_in(amounts)) for key, amounts in of.items()}
+        amounts_by_ground.setdefault((line.ground, line.came_back), []).append(line.amount)
+    return {key: Side(went_out(amounts), came_in(amounts)) for key, amounts in amounts_by_ground.items()}
 
 
 def compare(shown: Sequence[Money], open_: Sequence[Movement], lines: Sequence[Foreign]) -> Comparison:

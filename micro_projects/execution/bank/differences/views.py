@@ -38,20 +38,20 @@ MOST = 50
 def differences(place: str, year: Slug) -> Any:
     """Show the public comparison of a cycle's ledger with the bank statements."""
     community, cycle = places.place(place), cycles.cycle(place, year)
-    compared = difference_queries.comparison(cycle)
-    late = compared.late(now().astimezone(ZONE).date())
+    comparison = difference_queries.comparison(cycle)
+    late = comparison.late(now().astimezone(ZONE).date())
     return render_template(
         "execution/bank/differences.html",
         place=community,
         cycle=cycle,
         known=difference_queries.coverage(community.path),
-        compared=compared,
+        compared=comparison,
         late=late,
         late_sum=total(late),
-        on_the_way=total(compared.not_in_bank) - total(late),
-        unknown_sum=total(compared.not_in_ledger),
-        unknown=sums(compared.not_in_ledger),
-        explained=sums(compared.explained),
+        on_the_way=total(comparison.not_in_bank) - total(late),
+        unknown_sum=total(comparison.not_in_ledger),
+        unknown=sums(comparison.not_in_ledger),
+        explained=sums(comparison.explained),
         days=rules.SHOWN_WITHIN.days,
         acts=ACTS,
         grounds=rules.SAID_GROUNDS,
@@ -82,29 +82,34 @@ def _receipt(code: str, number: int) -> Document:
 
     Raises `Refused` unless the bank paid it, the contractor confirmed it and it was not returned or reversed.
     """
-    whole = page_queries.load_project_page(code)
-    request = projects.payment(whole.project.id, number)
-    way = require_found(order_payments.way(request.id), refusals.NO_RECEIPT)
-    require(way.came_back_on is None and not way.is_reversed, refusals.NO_RECEIPT_OF_RETURNED)
-    received_at = require_found(way.received_at, refusals.NO_RECEIPT)
-    require_found(way.booked_on, refusals.NO_LINE_FOR_RECEIPT)
-    require(way.is_received, refusals.CONFIRMED_BEFORE_PAID)
+    page = page_queries.load_project_page(code)
+    request = projects.payment(page.project.id, number)
+    status = require_found(order_payments.way(request.id), refusals.NO_RECEIPT)
+    require(status.came_back_on is None and not status.is_reversed, refusals.NO_RECEIPT_OF_RETURNED)
+    received_at = require_found(status.received_at, refusals.NO_RECEIPT)
+    require_found(status.booked_on, refusals.NO_LINE_FOR_RECEIPT)
+    require(status.is_received, refusals.CONFIRMED_BEFORE_PAID)
     pieces = [
         documents.lead(
-            _("%(firm)s收到%(payer)s付来的%(amount)s。", firm=way.firm, payer=way.payer, amount=way.amount)
+            _(
+                "%(firm)s收到%(payer)s付来的%(amount)s。",
+                firm=status.firm,
+                payer=status.payer,
+                amount=status.amount,
+            )
         ),
         documents.facts(
             [
-                (_("金额（大写）"), _("人民币%(words)s", words=in_words(way.amount))),
-                (_("金额（小写）"), way.amount),
-                (_("付款单位"), way.payer),
-                (_("收款单位"), way.firm),
-                (_("用途"), f"{whole.project.title} {_(PAYMENT_KINDS[request.kind])}"),
+                (_("金额（大写）"), _("人民币%(words)s", words=in_words(status.amount))),
+                (_("金额（小写）"), status.amount),
+                (_("付款单位"), status.payer),
+                (_("收款单位"), status.firm),
+                (_("用途"), f"{page.project.title} {_(PAYMENT_KINDS[request.kind])}"),
                 (_("发票号码"), request.invoice_number.replace(",", _("、"))),
-                (_("银行付款日期"), day(way.booked_on)),
+                (_("银行付款日期"), day(status.booked_on)),
                 (_("确认收款"), moment(received_at)),
             ]
         ),
         documents.signatures([_("收款单位（盖章）"), _("经手人"), _("日期")]),
     ]
-    return Document(_("收款收据"), whole.place_name, rules.payment_code(code, number), received_at, pieces)
+    return Document(_("收款收据"), page.place_name, rules.payment_code(code, number), received_at, pieces)

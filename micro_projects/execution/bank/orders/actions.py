@@ -47,8 +47,8 @@ def make_order(
     lines = [line for line in queries.to_order(account.path) if line.is_ready and line.code in chosen]
     require(len(lines) == len(set(chosen)), refusals.NOT_TO_ORDER)
     require(shown is None or all(hash_version(line.account_id or 0) in shown for line in lines), CHANGED)
-    doubted = attempt_queries.not_to_order(place, lines)
-    require(not doubted, refusals.PAID_BY_BANK, code=min(doubted, default=""))
+    possibly_paid = attempt_queries.not_to_order(place, lines)
+    require(not possibly_paid, refusals.PAID_BY_BANK, code=min(possibly_paid, default=""))
     order = PaymentOrder(
         account_id=account.id,
         place_id=place.id,
@@ -87,18 +87,18 @@ def take_file(by: Actor, place: Place, order: PaymentOrder, form: str, now: date
     require(order.state in ("made", "sent"), WRONG_STATE)
     lines = _as_ordered(order)
     require(lines, refusals.ALL_SHOWN)
-    own = db.session.get_one(PayingAccount, order.account_id)
-    payer = seals.details(own.wrapped, seals.OWN, own.sealed)
+    paying_account = db.session.get_one(PayingAccount, order.account_id)
+    payer = seals.details(paying_account.wrapped, seals.OWN, paying_account.sealed)
     transfers = []
     for line in lines:
         assert line.wrapped is not None
-        to = seals.details(line.wrapped, seals.PAYEE, line.account.sealed)
-        party = Party(to.holder or line.account.holder, to.number, to.bank, to.bank_code)
+        payee = seals.details(line.wrapped, seals.PAYEE, line.account.sealed)
+        party = Party(payee.holder or line.account.holder, payee.number, payee.bank, payee.bank_code)
         transfers.append(Transfer(party, line.ordered.amount, line.code, line.title))
     journal.write_audit_entry(by, "bank.take_file", Subject(ORDER.kind, order.id), now, form=form)
     return Order(
         rules.order_code(place.code, order.number),
-        Party(own.holder, payer.number, payer.bank, payer.bank_code),
+        Party(paying_account.holder, payer.number, payer.bank, payer.bank_code),
         transfers,
         order.made_at.astimezone(ZONE),
         now.astimezone(ZONE).date(),
@@ -114,8 +114,10 @@ def _as_ordered(order: PaymentOrder) -> list[queries.InOrder]:
     rows = {number: line for number, line in enumerate(queries.in_order(order.id), 1) if line.is_out}
     if order.state == "sent":
         rows = {number: line for number, line in rows.items() if not line.is_shown}
-    got = attempt_queries.confirmed_in(list(rows.values()))
-    changed = next((number for number, line in rows.items() if not line.still_holds or line.code in got), 0)
+    received_codes = attempt_queries.confirmed_in(list(rows.values()))
+    changed = next(
+        (number for number, line in rows.items() if not line.still_holds or line.code in received_codes), 0
+    )
     require(not changed, refusals.NOT_AS_ORDERED, number=changed)
     return list(rows.values())
 
@@ -139,11 +141,11 @@ def not_paid(
     require(order.state == "sent", WRONG_STATE)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(chosen, refusals.NOTHING_CHOSEN)
-    there = [line for line in queries.in_order(order.id) if line.is_out]
-    lines = [line for line in there if line.code in chosen and not line.is_shown]
+    active_lines = [line for line in queries.in_order(order.id) if line.is_out]
+    lines = [line for line in active_lines if line.code in chosen and not line.is_shown]
     require(len(lines) == len(set(chosen)), refusals.SHOWN_OR_GONE)
     require_untied_from_payees(by.id, [line.ordered.payment_id for line in lines], now)
-    if len(lines) == len(there):
+    if len(lines) == len(active_lines):
         order.reason = reason
         apply_transition(order, ORDER, "turn_down", by=by, at=now)
     for line in lines:
@@ -151,12 +153,14 @@ def not_paid(
     db.session.flush()
     ref = Subject(ORDER.kind, order.id)
     journal.write_audit_entry(by, "bank.not_paid", ref, now, payments=[line.code for line in lines])
-    others = {h.person_id for h in people.holders(place.path, now, ("finance", "officer"))} - {by.id}
+    recipients = {holder.person_id for holder in people.holders(place.path, now, ("finance", "officer"))} - {
+        by.id
+    }
     for line in lines:
         facts = {"title": line.title, "amount": line.ordered.amount, "name": line.account.holder}
         page = "sources" if line.ordered.refund_id else f"payments/{line.number}"
-        words = build_message(notifications.NOT_PAID, **facts, reason=reason)
-        inbox.send_notification(others, words, f"/projects/{line.project}/{page}", now, at_once=True)
+        message = build_message(notifications.NOT_PAID, **facts, reason=reason)
+        inbox.send_notification(recipients, message, f"/projects/{line.project}/{page}", now, at_once=True)
 
 
 def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: datetime) -> None:
@@ -179,10 +183,10 @@ def call_off(by: Actor, place: Place, order: PaymentOrder, reason: str, now: dat
 
 def _file_was_taken(order: PaymentOrder) -> bool:
     """Return whether the order's file was ever downloaded, in which case the bank may have it."""
-    taken = select(JournalEntry.id).where(
+    downloads = select(JournalEntry.id).where(
         JournalEntry.subject_id == order.id, JournalEntry.act == "bank.take_file"
     )
-    return db.session.scalar(taken.limit(1)) is not None
+    return db.session.scalar(downloads.limit(1)) is not None
 
 
 def restored(since: datetime, now: datetime) -> None:
@@ -190,7 +194,7 @@ def restored(since: datetime, now: datetime) -> None:
     missing.
     """
     paying = select(Place).join(PayingAccount, PayingAccount.place_id == Place.id)
-    words = build_message(notifications.RESTORED, since={"moment": since.isoformat()})
+    message = build_message(notifications.RESTORED, since={"moment": since.isoformat()})
     for place in db.session.scalars(paying.where(PayingAccount.closed_at.is_(None))).all():
-        finance = {one.person_id for one in people.holders(place.path, now, ("finance",))}
-        inbox.send_notification(finance, words, f"/c/{place.code}/bank", now, at_once=True)
+        finance = {holder.person_id for holder in people.holders(place.path, now, ("finance",))}
+        inbox.send_notification(finance, message, f"/c/{place.code}/bank", now, at_once=True)

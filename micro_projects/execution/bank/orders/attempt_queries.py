@@ -36,7 +36,7 @@ def not_to_reverse(path: str, payments: Codes) -> set[str]:
     """Return the codes of those `payments` (id -> code) that must not be reversed in the ledger: they were sent to
     the bank again after being reported unpaid, so the contractor may have or get the money.
     """
-    return {code for code, one in _standings(path, payments, {}).items() if one.not_to_reverse}
+    return {code for code, blocks in _standings(path, payments, {}).items() if blocks.not_to_reverse}
 
 
 def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
@@ -49,15 +49,21 @@ def not_to_order(place: Place, lines: Collection[queries.ToOrder]) -> set[str]:
     if not lines:
         return set()
     sums = {line.code: -line.amount for line in lines}
-    accounts = [one.id for one in queries.accounts(place.id)]
+    accounts = [account.id for account in queries.accounts(place.id)]
     rows = statement_queries.undecided_of(accounts, of=set(sums.values()))
-    shown = {code for row in rows for code in row.line.codes.split() if sums.get(code) == row.line.amount}
+    on_statement = {
+        code for row in rows for code in row.line.codes.split() if sums.get(code) == row.line.amount
+    }
     payments = {line.id: line.code for line in lines if not line.is_refund}
     refunds = {line.id: line.code for line in lines if line.is_refund}
     doubted = back_queries.in_doubt(accounts) if refunds else set()
-    out = {code for code, one in _standings(place.path, payments, refunds).items() if one.not_to_order}
-    got = {payments[key] for key in confirmed(list(payments))}
-    return shown | out | got | {code for refund, code in refunds.items() if refund in doubted}
+    in_transit = {
+        code for code, blocks in _standings(place.path, payments, refunds).items() if blocks.not_to_order
+    }
+    received = {payments[key] for key in confirmed(list(payments))}
+    return (
+        on_statement | in_transit | received | {code for refund, code in refunds.items() if refund in doubted}
+    )
 
 
 def confirmed(payments: Collection[int]) -> Sequence[int]:
@@ -77,23 +83,25 @@ def may_have_come_back(path: str, back: BankLine) -> dict[str, back_queries.Went
 
     Excludes payments whose receipt was confirmed and that would then be paid again.
     """
-    those = back_queries.may_bring_back(path, back)
-    got = statement_queries.payment_codes(confirmed([key for one in those.values() for key in one.payments]))
-    codes = {key: rules.payment_code(*one) for key, one in got.items()}
-    held = {code for code, one in _standings(path, codes, {}).items() if one.not_to_call_back}
-    arrived = {key for key, code in codes.items() if code in held}
-    return {code: one for code, one in those.items() if arrived.isdisjoint(one.payments)}
+    candidates = back_queries.may_bring_back(path, back)
+    received = statement_queries.payment_codes(
+        confirmed([key for outgoing in candidates.values() for key in outgoing.payments])
+    )
+    codes = {key: rules.payment_code(*code_parts) for key, code_parts in received.items()}
+    blocked_codes = {code for code, blocks in _standings(path, codes, {}).items() if blocks.not_to_call_back}
+    arrived = {key for key, code in codes.items() if code in blocked_codes}
+    return {code: outgoing for code, outgoing in candidates.items() if arrived.isdisjoint(outgoing.payments)}
 
 
 def _standings(path: str, payments: Codes, refunds: Codes) -> dict[str, Standing]:
     """Return, by code, whether bank statement lines block re-ordering, reversing or recording a return of each
     payment or refund (id -> code) once reported unpaid.
     """
-    tried = _attempts(payments, refunds) if payments or refunds else []
-    covered = coverage(path, min(one.since for one in tried)) if tried else None
-    lines = _booked(path, tried) if covered else []
+    attempts = _attempts(payments, refunds) if payments or refunds else []
+    covered = coverage(path, min(attempt.since for attempt in attempts)) if attempts else None
+    lines = _booked(path, attempts) if covered else []
     until = (covered.gap_after or covered.until) if covered else date.min
-    return {one.code: attempt_rules.standing(one, lines, until) for one in tried}
+    return {attempt.code: attempt_rules.standing(attempt, lines, until) for attempt in attempts}
 
 
 def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
@@ -108,32 +116,39 @@ def _attempts(payments: Codes, refunds: Codes) -> list[Attempts]:
         .where(PaymentOrder.state != "called_off")
         .order_by(OrderedPayment.id)
     )
-    of: dict[str, list[tuple[OrderedPayment, PaymentOrder, str]]] = {}
+    orders_by_code: dict[str, list[tuple[OrderedPayment, PaymentOrder, str]]] = {}
     projects: dict[str, int] = {}
-    got: set[str] = set()
+    received_codes: set[str] = set()
     for ordered, order, place, project_id, received_at in db.session.execute(query):
         code = payments[ordered.payment_id] if ordered.payment_id else refunds[ordered.refund_id or 0]
-        of.setdefault(code, []).append((ordered, order, rules.order_code(place, order.number)))
+        orders_by_code.setdefault(code, []).append((ordered, order, rules.order_code(place, order.number)))
         if project_id and ordered.dropped_at:
             projects[code] = project_id
         if received_at is not None:
-            got.add(code)
-    firms, made = ledger_queries.names(set(projects.values())), []
-    for code, rows in of.items():
+            received_codes.add(code)
+    contractor_names, attempts = ledger_queries.names(set(projects.values())), []
+    for code, rows in orders_by_code.items():
         (first, oldest, _), (last, newest, _) = rows[0], rows[-1]
         if first.dropped_at is None:
             continue
         handed_on = newest.state_since.astimezone(ZONE).date() if newest.state == "sent" else None
         due_on = None if last.dropped_at else attempt_rules.due_on(handed_on)
-        since, totals = oldest.made_at.astimezone(ZONE).date(), {name: one.total for _, one, name in rows}
-        names = firms.get(projects.get(code, 0), frozenset())
-        made.append(Attempts(code, first.payment_id, first.amount, since, totals, due_on, names, code in got))
-    return made
+        since, totals = (
+            oldest.made_at.astimezone(ZONE).date(),
+            {name: attempt_order.total for _, attempt_order, name in rows},
+        )
+        names = contractor_names.get(projects.get(code, 0), frozenset())
+        attempts.append(
+            Attempts(
+                code, first.payment_id, first.amount, since, totals, due_on, names, code in received_codes
+            )
+        )
+    return attempts
 
 
-def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
+def _booked(path: str, attempts: Sequence[Attempts]) -> list[Booked]:
     """Load the bank lines that could relate to these payment attempts, with their reconciliation results."""
-    sums = {amount for one in tried for amount in (one.amount, *one.orders.values())}
+    sums = {amount for attempt in attempts for amount in (attempt.amount, *attempt.orders.values())}
     accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.list_ancestor_paths(path)))
     query = (
         select(BankLine, BankMatch, Posting.voucher_id)
@@ -141,7 +156,7 @@ def _booked(path: str, tried: Sequence[Attempts]) -> list[Booked]:
         .outerjoin(Posting, and_(Posting.id == BankMatch.posting_id, Posting.act.in_(queries.PAID_OUT)))
         .where(
             BankLine.account_id.in_(accounts),
-            BankLine.booked_on >= min(one.since for one in tried),
+            BankLine.booked_on >= min(attempt.since for attempt in attempts),
             or_(
                 BankLine.amount.in_([*sums, *(-amount for amount in sums)]),
                 BankLine.codes != "",
@@ -159,7 +174,7 @@ def _as_decided(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -
     Lines explained as unrelated money are dropped. Lines offset against each other count only for the payments
     whose match that undid.
     """
-    said: dict[BankLine, BankMatch] = {}
+    active_matches: dict[BankLine, BankMatch] = {}
     paid: dict[BankLine, set[int]] = {}
     undone: dict[datetime, set[int]] = {}
     for line, match, payment in rows:
@@ -167,18 +182,20 @@ def _as_decided(rows: Sequence[tuple[BankLine, BankMatch | None, int | None]]) -
         if match is None:
             continue
         if match.undone_at is None:
-            said[line] = match
+            active_matches[line] = match
         elif payment:
             undone.setdefault(match.undone_at, set()).add(payment)
         if payment and (match.undone_at is None or match.sent_back):
             paid[line].add(payment)
-    made = []
-    for line, those in paid.items():
-        match, shown = said.get(line), statement_queries.compared(line)
+    booked_lines = []
+    for line, payment_ids in paid.items():
+        match, comparable = active_matches.get(line), statement_queries.compared(line)
         if match is None or match.said == "bank_error":
-            made.append(Booked(shown, match is not None, None))
+            booked_lines.append(Booked(comparable, match is not None, None))
         elif match.sent_back:
-            made.append(Booked(shown, True, frozenset(those | undone.get(match.at, set()))))
+            booked_lines.append(
+                Booked(comparable, True, frozenset(payment_ids | undone.get(match.at, set())))
+            )
         elif not match.ground:
-            made.append(Booked(shown, True, frozenset(those)))
-    return made
+            booked_lines.append(Booked(comparable, True, frozenset(payment_ids)))
+    return booked_lines

@@ -84,14 +84,14 @@ def standing(one: Attempts, lines: Sequence[Booked], known_until: date) -> Stand
     Lines do not identify an attempt, so they are counted in date order: the money is out while outgoing lines
     exceed later returns, and in transit while its order's line may still appear.
     """
-    own = [booked for booked in lines if may_be(booked, one)]
-    went = [booked for booked in own if booked.line.amount < ZERO]
-    out = 0
-    for booked in sorted(own, key=lambda booked: (booked.line.on, booked.line.amount)):
-        out = out + 1 if booked.line.amount < ZERO else max(out - 1, 0)
-    is_out = out > 0
-    on_its_way = one.due_on is not None and len(went) < len(one.orders) and known_until < one.due_on
-    has_undecided = not all(booked.is_decided for booked in went)
+    related = [booked for booked in lines if may_be(booked, one)]
+    outgoing = [booked for booked in related if booked.line.amount < ZERO]
+    outstanding = 0
+    for booked in sorted(related, key=lambda booked: (booked.line.on, booked.line.amount)):
+        outstanding = outstanding + 1 if booked.line.amount < ZERO else max(outstanding - 1, 0)
+    is_out = outstanding > 0
+    on_its_way = one.due_on is not None and len(outgoing) < len(one.orders) and known_until < one.due_on
+    has_undecided = not all(booked.is_decided for booked in outgoing)
     return Standing(
         not_to_order=is_out and has_undecided,
         not_to_reverse=len(one.orders) > 1 and (is_out or on_its_way),

@@ -76,17 +76,17 @@ def _rows(order: Order) -> Iterator[tuple[str, ...]]:
     """Yield one export row per transfer of a bank payment order: sequence number, payee account, name, bank, bank
     code, amount, currency and memo.
     """
-    for number, one in enumerate(order.transfers, 1):
-        to = one.to
+    for number, transfer in enumerate(order.transfers, 1):
+        payee = transfer.to
         yield (
             str(number),
-            to.number,
-            to.name,
-            to.bank,
-            to.bank_code,
-            one.amount.plain(),
+            payee.number,
+            payee.name,
+            payee.bank,
+            payee.bank_code,
+            transfer.amount.plain(),
             "CNY",
-            f"{one.code} {one.text}",
+            f"{transfer.code} {transfer.text}",
         )
 
 
@@ -111,31 +111,31 @@ def as_xml(order: Order) -> bytes:
     _put(payment, "Dbtr/Nm", order.payer.name[:140])
     _account(payment, "DbtrAcct", order.payer)
     _agent(payment, "DbtrAgt", order.payer)
-    for one in order.transfers:
-        _transfer(payment, one)
-    written: bytes = ET.tostring(document, encoding="utf-8", xml_declaration=True)
-    return written
+    for transfer in order.transfers:
+        _transfer(payment, transfer)
+    xml: bytes = ET.tostring(document, encoding="utf-8", xml_declaration=True)
+    return xml
 
 
-def _transfer(payment: ET.Element, one: Transfer) -> None:
+def _transfer(payment: ET.Element, item: Transfer) -> None:
     """Append one credit transfer (``CdtTrfTxInf``) to the payment element of an ISO 20022 pain.001 bank file."""
     transfer = ET.SubElement(payment, "CdtTrfTxInf")
-    _put(transfer, "PmtId/EndToEndId", one.code)
-    _put(transfer, "Amt/InstdAmt", one.amount.plain()).set("Ccy", "CNY")
-    _agent(transfer, "CdtrAgt", one.to)
-    _put(transfer, "Cdtr/Nm", one.to.name[:140])
-    _account(transfer, "CdtrAcct", one.to)
-    _put(transfer, "RmtInf/Ustrd", f"{one.code} {one.text}"[:140])
+    _put(transfer, "PmtId/EndToEndId", item.code)
+    _put(transfer, "Amt/InstdAmt", item.amount.plain()).set("Ccy", "CNY")
+    _agent(transfer, "CdtrAgt", item.to)
+    _put(transfer, "Cdtr/Nm", item.to.name[:140])
+    _account(transfer, "CdtrAcct", item.to)
+    _put(transfer, "RmtInf/Ustrd", f"{item.code} {item.text}"[:140])
 
 
-def _account(of: ET.Element, name: str, party: Party) -> None:
+def _account(parent: ET.Element, name: str, party: Party) -> None:
     """Append an element `name` holding the party's account number."""
-    _put(of, f"{name}/Id/Othr/Id", party.number)
+    _put(parent, f"{name}/Id/Othr/Id", party.number)
 
 
-def _agent(of: ET.Element, name: str, party: Party) -> None:
+def _agent(parent: ET.Element, name: str, party: Party) -> None:
     """Append an element `name` identifying the party's bank, with its CNAPS code if known."""
-    bank = ET.SubElement(ET.SubElement(of, name), "FinInstnId")
+    bank = ET.SubElement(ET.SubElement(parent, name), "FinInstnId")
     if party.bank_code:
         member = ET.SubElement(bank, "ClrSysMmbId")
         _put(member, "ClrSysId/Cd", "CNAPS")
@@ -143,9 +143,9 @@ def _agent(of: ET.Element, name: str, party: Party) -> None:
     _put(bank, "Nm", party.bank[:140])
 
 
-def _put(of: ET.Element, path: str, text: str) -> ET.Element:
+def _put(parent: ET.Element, path: str, text: str) -> ET.Element:
     """Append nested elements along the slash-separated `path`, and return the innermost with `text` set."""
     for name in path.split("/"):
-        of = ET.SubElement(of, name)
-    of.text = text
-    return of
+        parent = ET.SubElement(parent, name)
+    parent.text = text
+    return parent

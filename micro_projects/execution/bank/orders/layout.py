@@ -77,8 +77,8 @@ class Form:
         for row in range(below, sheet.max_row + 1):  # clear example rows
             for column in self.places:
                 sheet.cell(row, column + 1).value = None
-        for number, one in enumerate(order.transfers, 1):
-            cells = _cells(order, one, number)
+        for number, transfer in enumerate(order.transfers, 1):
+            cells = _cells(order, transfer, number)
             for column, field in self.places.items():
                 cell = sheet.cell(below + number - 1, column + 1, cells[field])
                 cell.data_type, cell.number_format = "s", "@"
@@ -109,11 +109,11 @@ def read(data: bytes) -> Form:
     require(data.startswith(b"PK") and b"xl/workbook.xml" in data, NO_FORM)
     for sheet in read_workbook(data).sheets:
         for row, cells in enumerate(sheet.rows[:WITHIN]):
-            places = _places(cells)
-            if set(places.values()) >= _NEEDED:
-                amount = next(place for place, field in places.items() if field == "amount")
+            columns = _places(cells)
+            if set(columns.values()) >= _NEEDED:
+                amount = next(index for index, field in columns.items() if field == "amount")
                 require(is_in_yuan(sheet, row, amount), NOT_YUAN, heading=cells[amount])
-                return Form(data, sheet.name, row + 2, places)
+                return Form(data, sheet.name, row + 2, columns)
     return require_found(None, NO_FORM)
 
 
@@ -121,27 +121,27 @@ def _places(cells: Sequence[Value]) -> dict[int, str]:
     """Map column indexes to field names for the heading row of a bank's payment template, using the first column
     that matches each field.
     """
-    places: dict[int, str] = {}
-    for place, cell in enumerate(cells):
+    columns: dict[int, str] = {}
+    for index, cell in enumerate(cells):
         field = _BY_NAME.get(normalize_heading(cell))
-        if field and field not in places.values():
-            places[place] = field
-    return places
+        if field and field not in columns.values():
+            columns[index] = field
+    return columns
 
 
-def _cells(order: Order, one: Transfer, number: int) -> dict[str, str]:
-    """Return the cell texts of bank transfer `one`, the order's `number`th, keyed by payment template field name."""
+def _cells(order: Order, transfer: Transfer, number: int) -> dict[str, str]:
+    """Return the cell texts of bank transfer `transfer`, the order's `number`th, keyed by payment template field name."""
     return {
         "number": str(number),
         "payer_number": order.payer.number,
         "payer": order.payer.name,
         "payer_bank": order.payer.bank,
-        "payee_number": one.to.number,
-        "payee": one.to.name,
-        "payee_bank": one.to.bank,
-        "payee_bank_code": one.to.bank_code,
-        "amount": one.amount.plain(),
+        "payee_number": transfer.to.number,
+        "payee": transfer.to.name,
+        "payee_bank": transfer.to.bank,
+        "payee_bank_code": transfer.to.bank_code,
+        "amount": transfer.amount.plain(),
         "currency": "人民币",  # zh only
         "day": f"{order.pay_on:%Y%m%d}",
-        "text": f"{one.code} {one.text}",
+        "text": f"{transfer.code} {transfer.text}",
     }

@@ -74,18 +74,21 @@ def _way(payment_id: int) -> Executable:
     """Build the query for a released payment's progress at the bank: amount, contractor, order state, booking date,
     payer, and any return, reversal, receipt or earlier failure.
     """
-    debit, back = aliased(LedgerAccount), aliased(Posting)
+    debit, reversal = aliased(LedgerAccount), aliased(Posting)
     ordered = and_(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.dropped_at.is_(None))
-    said, meant = aliased(BankMatch), aliased(Posting)
-    otherwise = (  # finance reconciled the line as something else
-        select(said.id)
-        .outerjoin(meant, meant.id == said.posting_id)
-        .where(said.line_id == BankLine.id, said.undone_at.is_(None))
-        .where(meant.act.is_distinct_from("reverse") | (meant.voucher_id != BankLine.returned_id))
+    match, matched_posting = aliased(BankMatch), aliased(Posting)
+    other_match = (  # finance reconciled the line as something else
+        select(match.id)
+        .outerjoin(matched_posting, matched_posting.id == match.posting_id)
+        .where(match.line_id == BankLine.id, match.undone_at.is_(None))
+        .where(
+            matched_posting.act.is_distinct_from("reverse")
+            | (matched_posting.voucher_id != BankLine.returned_id)
+        )
         .correlate(BankLine)
     )
     returned: Any = select(func.max(BankLine.booked_on)).where(
-        BankLine.returned_id == PaymentRequest.id, ~otherwise.exists()
+        BankLine.returned_id == PaymentRequest.id, ~other_match.exists()
     )
     line, earlier = aliased(BankLine), aliased(OrderedPayment)
     return (
@@ -97,7 +100,7 @@ def _way(payment_id: int) -> Executable:
             line.booked_on,
             PayingAccount.holder,
             returned.correlate(PaymentRequest).scalar_subquery(),
-            exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id),
+            exists().where(reversal.act == "reverse", reversal.voucher_id == PaymentRequest.id),
             PaymentReceipt.at,
             BankStatement.at,
             exists().where(earlier.payment_id == PaymentRequest.id, earlier.unpaid != ""),

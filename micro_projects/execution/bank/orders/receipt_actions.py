@@ -25,10 +25,10 @@ def confirm_receipt(by: Actor, project: Project, payment: PaymentRequest, now: d
     already confirmed.
     """
     permit(by, "bank.confirm_receipt", project.place_id, project.path)
-    way = require_found(order_payments.way(payment.id), refusals.NOT_SHOWN)
-    require(way.firm_person == by.id, NOT_YOUR_CONTRACT)
-    require(way.booked_on is not None and way.came_back_on is None, refusals.NOT_SHOWN)
-    require(way.received_at is None and not way.is_reversed, WRONG_STATE)
+    status = require_found(order_payments.way(payment.id), refusals.NOT_SHOWN)
+    require(status.firm_person == by.id, NOT_YOUR_CONTRACT)
+    require(status.booked_on is not None and status.came_back_on is None, refusals.NOT_SHOWN)
+    require(status.received_at is None and not status.is_reversed, WRONG_STATE)
     db.session.add(PaymentReceipt(payment_id=payment.id, by_id=by.id, at=now))
     db.session.flush()
     journal.write_audit_entry(by, "bank.confirm_receipt", project.ref, now, number=payment.number)

@@ -47,30 +47,30 @@ AT_ONCE = 12
 @allow("bank.look")
 def overview(place: str) -> Any:
     """Show an area's bank overview: outstanding work, payment orders and statements."""
-    here, by = get_permitted_place(place, "bank.look"), get_actor()
-    account = queries.account_over(here.path)
-    own = account is not None and account[0].place_id == here.id
-    left = queries.to_order(here.path) if own else []
+    area, by = get_permitted_place(place, "bank.look"), get_actor()
+    account = queries.account_over(area.path)
+    has_own_account = account is not None and account[0].place_id == area.id
+    unordered = queries.to_order(area.path) if has_own_account else []
     after = {name: after_id(name) for name in ("orders", "statements")}
-    orders = queries.orders(here.id, after["orders"], AT_ONCE + 1)
-    statements = statement_queries.statements(here.id, after["statements"], AT_ONCE + 1)
+    orders = queries.orders(area.id, after["orders"], AT_ONCE + 1)
+    statements = statement_queries.statements(area.id, after["statements"], AT_ONCE + 1)
     return render_template(
         "execution/bank/overview.html",
-        place=here,
+        place=area,
         paying=account,
-        own=own,
-        left=left,
-        sum=Money.sum(one.amount for one in left),
+        own=has_own_account,
+        left=unordered,
+        sum=Money.sum(payment.amount for payment in unordered),
         checks=desk_queries.to_check(by),
-        accounts=(work := desk_queries.accounts(here.id) if own else []),
-        undecided=sum(one.undecided for one in work),
+        accounts=(workloads := desk_queries.accounts(area.id) if has_own_account else []),
+        undecided=sum(workload.undecided for workload in workloads),
         orders=page(orders, lambda row: row[0].number, AT_ONCE),
         statements=page(statements, lambda row: row.number, AT_ONCE),
         after=after,
-        turned=partial(_turned, here.code, after),
+        turned=partial(_turned, area.code, after),
         states=rules.ORDER_STATES,
         tones=rules.ORDER_TONES,
-        may=lambda name: may(by, name, here.id, here.path),
+        may=lambda name: may(by, name, area.id, area.path),
     )
 
 
@@ -78,7 +78,7 @@ def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
     """Return the bank overview URL that advances the list `name` (orders or statements) to the page after `key`;
     `after` holds both lists' current positions.
     """
-    keys: dict[str, Any] = {one: at or None for one, at in {**after, name: key}.items()}
+    keys: dict[str, Any] = {list_name: cursor or None for list_name, cursor in {**after, name: key}.items()}
     return url_for("bank.overview", place=place, _anchor=name, **keys)
 
 
@@ -86,65 +86,71 @@ def _turned(place: str, after: dict[str, int], name: str, key: str = "") -> str:
 @allow("bank.order")
 def new_order(place: str) -> Any:
     """Show or process the form for selecting payments and refunds for a new order."""
-    here = get_permitted_place(place, "bank.order")
-    require(queries.paying_account(here.id), refusals.NO_PAYING_ACCOUNT)
-    left = queries.to_order(here.path)
-    doubted = attempt_queries.not_to_order(here, [one for one in left if one.is_ready])
-    payable = [one for one in left if one.is_ready and one.code not in doubted]
-    ready = {one.code: one for one in payable[: queries.MOST_IN_ORDER]}
+    area = get_permitted_place(place, "bank.order")
+    require(queries.paying_account(area.id), refusals.NO_PAYING_ACCOUNT)
+    unordered = queries.to_order(area.path)
+    possibly_paid = attempt_queries.not_to_order(area, [payment for payment in unordered if payment.is_ready])
+    payable = [payment for payment in unordered if payment.is_ready and payment.code not in possibly_paid]
+    ready = {payment.code: payment for payment in payable[: queries.MOST_IN_ORDER]}
     form = ChoosePayments(payments=list(ready))
-    form.payments.choices = [SelectChoice(code, _said(one)) for code, one in ready.items()]
-    made: list[int] = []
-    shown = request.form["accounts"].split() if "accounts" in request.form else None
+    form.payments.choices = [SelectChoice(code, _said(payment)) for code, payment in ready.items()]
+    order_numbers: list[int] = []
+    account_versions = request.form["accounts"].split() if "accounts" in request.form else None
     return handle_bank_form(
         "execution/bank/new_order.html",
         form,
-        lambda now: made.append(
-            order_actions.make_order(get_actor(), here, form.payments.data or [], now, shown).number
+        lambda now: order_numbers.append(
+            order_actions.make_order(
+                get_actor(), area, form.payments.data or [], now, account_versions
+            ).number
         ),
-        lambda: url_for("bank.order", place=place, number=made[0]),
-        place=here,
+        lambda: url_for("bank.order", place=place, number=order_numbers[0]),
+        place=area,
         ready=list(ready.values()),
-        accounts=" ".join(sorted({hash_version(one.account_id or 0) for one in ready.values()})),
-        sum=Money.sum(one.amount for one in ready.values()),
+        accounts=" ".join(sorted({hash_version(payment.account_id or 0) for payment in ready.values()})),
+        sum=Money.sum(payment.amount for payment in ready.values()),
         later=len(payable) - len(ready),
-        blocked=[one for one in left if not one.is_ready or one.code in doubted],
-        doubted=doubted,
-        confirmed=attempt_queries.confirmed([x.id for x in left if x.code in doubted and not x.is_refund]),
+        blocked=[payment for payment in unordered if not payment.is_ready or payment.code in possibly_paid],
+        doubted=possibly_paid,
+        confirmed=attempt_queries.confirmed(
+            [payment.id for payment in unordered if payment.code in possibly_paid and not payment.is_refund]
+        ),
     )
 
 
-def _said(one: ToOrder) -> str:
+def _said(payment: ToOrder) -> str:
     """Return the checkbox label for a payment or refund: amount, payee, last account digits and project."""
-    facts = {"amount": one.amount, "firm": one.payee, "tail": one.tail, "title": one.title}
-    words = _("%(amount)s，付给%(firm)s（尾号%(tail)s），%(title)s第%(n)d号请款", n=one.number, **facts)
-    if one.is_refund:
-        words = _("%(amount)s，退给%(firm)s（尾号%(tail)s），%(title)s没有用完的出资", **facts)
-    kept = _("。账户变更还没有核实，仍付到原来的账户") if one.changing else ""
-    return f"{words}{kept}"
+    facts = {"amount": payment.amount, "firm": payment.payee, "tail": payment.tail, "title": payment.title}
+    label = _("%(amount)s，付给%(firm)s（尾号%(tail)s），%(title)s第%(n)d号请款", n=payment.number, **facts)
+    if payment.is_refund:
+        label = _("%(amount)s，退给%(firm)s（尾号%(tail)s），%(title)s没有用完的出资", **facts)
+    change_note = _("。账户变更还没有核实，仍付到原来的账户") if payment.changing else ""
+    return f"{label}{change_note}"
 
 
 @bp.get("/c/<place>/bank/orders/<int:number>")
 @allow("bank.look")
 def order(place: str, number: int) -> Any:
     """Show a payment order and its payments."""
-    here, by = get_permitted_place(place, "bank.look"), get_actor()
-    one = queries.order(here.id, number)
-    lines = queries.in_order(one.id)
-    waiting = lines if one.state == "made" else []
-    got = attempt_queries.confirmed_in(waiting)
+    area, by = get_permitted_place(place, "bank.look"), get_actor()
+    payment_order = queries.order(area.id, number)
+    lines = queries.in_order(payment_order.id)
+    waiting = lines if payment_order.state == "made" else []
+    received_codes = attempt_queries.confirmed_in(waiting)
     return render_template(
         "execution/bank/order.html",
-        place=here,
-        order=one,
-        code=rules.order_code(here.code, number),
+        place=area,
+        order=payment_order,
+        code=rules.order_code(area.code, number),
         lines=lines,
-        changed=[n for n, line in enumerate(waiting, 1) if not line.still_holds or line.code in got],
-        closed=one.state == "made" and queries.is_closed(one.account_id),
-        left=[line for line in lines if one.state == "sent" and line.is_out and not line.is_shown],
+        changed=[
+            n for n, line in enumerate(waiting, 1) if not line.still_holds or line.code in received_codes
+        ],
+        closed=payment_order.state == "made" and queries.is_closed(payment_order.account_id),
+        left=[line for line in lines if payment_order.state == "sent" and line.is_out and not line.is_shown],
         states=rules.ORDER_STATES,
         tones=rules.ORDER_TONES,
-        may=lambda name: may(by, name, here.id, here.path),
+        may=lambda name: may(by, name, area.id, area.path),
     )
 
 
@@ -152,17 +158,17 @@ def order(place: str, number: int) -> Any:
 @allow("bank.take_file")
 def take_file(place: str, number: int) -> Any:
     """Generate and send the order's bank file in the requested format. It is neither stored nor cached."""
-    here = get_permitted_place(place, "bank.take_file")
+    area = get_permitted_place(place, "bank.take_file")
     form = request.form.get("form", "")
     form = form if form in (*FILES, OWN) else "csv"
     write, media = FILES.get(form, FILES["xlsx"])
     if form == OWN:
-        sent = request.files.get("template")
-        write = layout.read(sent.stream.read(LARGEST + 1) if sent else b"").filled
+        upload = request.files.get("template")
+        write = layout.read(upload.stream.read(LARGEST + 1) if upload else b"").filled
     with begin_write() as now:
-        made = order_actions.take_file(get_actor(), here, queries.order(here.id, number), form, now)
-    response = Response(write(made), mimetype=media)
-    save_as(response, f"{made.code}.{'xlsx' if form == OWN else form}")
+        order_data = order_actions.take_file(get_actor(), area, queries.order(area.id, number), form, now)
+    response = Response(write(order_data), mimetype=media)
+    save_as(response, f"{order_data.code}.{'xlsx' if form == OWN else form}")
     response.headers["Cache-Control"] = "no-store"
     return response
 
@@ -171,14 +177,14 @@ def take_file(place: str, number: int) -> Any:
 @allow("bank.send_order")
 def send_order(place: str, number: int) -> Any:
     """Show the confirmation page or, on POST, mark the order as handed to the bank."""
-    here = get_permitted_place(place, "bank.send_order")
+    area = get_permitted_place(place, "bank.send_order")
     if request.method != "POST":
-        one = queries.order(here.id, number)
-        require(one.state == "made", WRONG_STATE)
-        lines = queries.in_order(one.id)
-        return render_template("execution/bank/send_order.html", place=here, order=one, lines=lines)
+        payment_order = queries.order(area.id, number)
+        require(payment_order.state == "made", WRONG_STATE)
+        lines = queries.in_order(payment_order.id)
+        return render_template("execution/bank/send_order.html", place=area, order=payment_order, lines=lines)
     with begin_write() as now:
-        order_actions.send_order(get_actor(), here, queries.order(here.id, number), now)
+        order_actions.send_order(get_actor(), area, queries.order(area.id, number), now)
     return redirect(url_for("bank.order", place=place, number=number), 303)
 
 
@@ -186,9 +192,12 @@ def send_order(place: str, number: int) -> Any:
 @allow("bank.not_paid")
 def not_paid(place: str, number: int) -> Any:
     """Show or process the form for reporting payments of an order that the bank did not make."""
-    here, form = get_permitted_place(place, "bank.not_paid"), NotPaid()
-    one, back = queries.order(here.id, number), url_for("bank.order", place=place, number=number)
-    left = [line for line in queries.in_order(one.id) if line.is_out and not line.is_shown]
+    area, form = get_permitted_place(place, "bank.not_paid"), NotPaid()
+    payment_order, back_url = (
+        queries.order(area.id, number),
+        url_for("bank.order", place=place, number=number),
+    )
+    open_lines = [line for line in queries.in_order(payment_order.id) if line.is_out and not line.is_shown]
     form.payments.choices = [
         SelectChoice(
             line.code,
@@ -199,17 +208,17 @@ def not_paid(place: str, number: int) -> Any:
                 title=line.title,
             ),
         )
-        for line in left
+        for line in open_lines
     ]
     return handle_bank_form(
         "execution/bank/not_paid.html",
         form,
         lambda now: order_actions.not_paid(
-            get_actor(), here, one, form.payments.data or [], form.reason.data or "", now
+            get_actor(), area, payment_order, form.payments.data or [], form.reason.data or "", now
         ),
-        lambda: back,
-        place=here,
-        order=one,
+        lambda: back_url,
+        place=area,
+        order=payment_order,
     )
 
 
@@ -217,16 +226,19 @@ def not_paid(place: str, number: int) -> Any:
 @allow("bank.call_off_order")
 def call_off(place: str, number: int) -> Any:
     """Show or process the form for cancelling an order that never reached the bank."""
-    here, form = get_permitted_place(place, "bank.call_off_order"), Reason()
-    one, back = queries.order(here.id, number), url_for("bank.order", place=place, number=number)
+    area, form = get_permitted_place(place, "bank.call_off_order"), Reason()
+    payment_order, back_url = (
+        queries.order(area.id, number),
+        url_for("bank.order", place=place, number=number),
+    )
     return handle_bank_form(
         "execution/bank/reason.html",
         form,
-        lambda now: order_actions.call_off(get_actor(), here, one, form.reason.data or "", now),
-        lambda: back,
+        lambda now: order_actions.call_off(get_actor(), area, payment_order, form.reason.data or "", now),
+        lambda: back_url,
         title=_("作废付款单"),
         lede=_("只有还没有交给银行的才能作废。作废后，里面的款可以重新列单。"),
         label=pgettext("button", "作废"),
-        back=back,
-        above=(_("%(place)s的银行账户", place=get_place_name(here)), url_for("bank.overview", place=place)),
+        back=back_url,
+        above=(_("%(place)s的银行账户", place=get_place_name(area)), url_for("bank.overview", place=place)),
     )

@@ -48,19 +48,31 @@ def import_statement(
     last statement.
     """
     permit(by, "bank.import_statement", place.id, place.path)
-    kept = write_lines(by, place, account, ready, now)
-    for one in kept:
-        came_back, of = _came_back(place, [*one.sent_back.values()], now), (one.id, account.id)
-        rows = [_row(key, line, of, came_back.get(line["mark"])) for key, line in one.sent_back.items()]
+    inserted = write_lines(by, place, account, ready, now)
+    for statement in inserted:
+        returned_payments, parent_ids = (
+            _came_back(place, [*statement.sent_back.values()], now),
+            (statement.id, account.id),
+        )
+        rows = [
+            _row(key, line, parent_ids, returned_payments.get(line["mark"]))
+            for key, line in statement.sent_back.items()
+        ]
         # insert now: the next statement checks which payments are still outstanding
         bulk.insert_rows(BankLine, _COLUMNS, rows)
         journal.write_audit_entry(
-            by, "bank.import_statement", None, now, place=place.id, statement=one.id, lines=one.lines
+            by,
+            "bank.import_statement",
+            None,
+            now,
+            place=place.id,
+            statement=statement.id,
+            lines=statement.lines,
         )
-    these = BankStatement.id.in_([one.id for one in kept])
-    db.session.execute(update(BankStatement).where(these).values(whole=True, at=now))
+    is_inserted = BankStatement.id.in_([statement.id for statement in inserted])
+    db.session.execute(update(BankStatement).where(is_inserted).values(whole=True, at=now))
     match_actions.match_lines(by, place, account, now)
-    return db.session.get_one(BankStatement, kept[-1].id)
+    return db.session.get_one(BankStatement, inserted[-1].id)
 
 
 def write_lines(
@@ -71,96 +83,128 @@ def write_lines(
 
     Raises `Refused` if a statement, or every line, was imported before.
     """
-    first = queries.next_number(BankStatement, place.id)
-    known = known_queries.statements(account.id, [one.digest for one in ready])
-    days = [line["booked_on"] for one in ready for line in one.lines]
-    there = known_queries.marks(account.id, min(days), max(days)) if days else set()
-    kept: list[tuple[BankStatement, list[Columns]]] = []
-    for one in ready:
-        require(one.digest not in known, refusals.KNOWN_STATEMENT, number=known.get(one.digest))
-        fresh = [line for line in one.lines if line["mark"] not in there]
-        if one.lines and not fresh and not one.corrects:
+    first_number = queries.next_number(BankStatement, place.id)
+    imported_numbers = known_queries.statements(account.id, [prepared.digest for prepared in ready])
+    days = [line["booked_on"] for prepared in ready for line in prepared.lines]
+    seen_marks = known_queries.marks(account.id, min(days), max(days)) if days else set()
+    statements: list[tuple[BankStatement, list[Columns]]] = []
+    for prepared in ready:
+        require(
+            prepared.digest not in imported_numbers,
+            refusals.KNOWN_STATEMENT,
+            number=imported_numbers.get(prepared.digest),
+        )
+        new_lines = [line for line in prepared.lines if line["mark"] not in seen_marks]
+        if prepared.lines and not new_lines and not prepared.corrects:
             continue
-        repeated = Money.sum(line["amount"] for line in one.lines if line["mark"] in there)
-        there.update(line["mark"] for line in fresh)
-        kept.append((_statement(by, place, account, one, first + len(kept), repeated, now), fresh))
-    new = any(fresh for _one, fresh in kept) or any(one.corrects for one in ready)
-    require(not days or new, refusals.NOTHING_NEW, count=len(days))
-    return _keep(kept)
+        repeated = Money.sum(line["amount"] for line in prepared.lines if line["mark"] in seen_marks)
+        seen_marks.update(line["mark"] for line in new_lines)
+        statements.append(
+            (
+                _statement(by, place, account, prepared, first_number + len(statements), repeated, now),
+                new_lines,
+            )
+        )
+    has_new = any(new_lines for _stored, new_lines in statements) or any(
+        prepared.corrects for prepared in ready
+    )
+    require(not days or has_new, refusals.NOTHING_NEW, count=len(days))
+    return _keep(statements)
 
 
 def _statement(
-    by: Actor, place: Place, account: PayingAccount, ready: Ready, number: int, repeated: Money, now: datetime
+    by: Actor,
+    place: Place,
+    account: PayingAccount,
+    prepared: Ready,
+    number: int,
+    repeated: Money,
+    now: datetime,
 ) -> BankStatement:
     """Build an unsaved `BankStatement`; `repeated` is the sum of its previously imported lines."""
-    one = ready.statement
+    parsed = prepared.statement
     return BankStatement(
         account_id=account.id,
         place_id=place.id,
         number=number,
-        since=one.since,
-        until=one.until,
-        opening=one.opening,
-        closing=one.closing,
+        since=parsed.since,
+        until=parsed.until,
+        opening=parsed.opening,
+        closing=parsed.closing,
         repeated=repeated,
-        digest=ready.digest,
-        wrapped=ready.wrapped,
+        digest=prepared.digest,
+        wrapped=prepared.wrapped,
         by_id=by.id,
         at=now,
     )
 
 
-def _keep(kept: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Written]:
+def _keep(statements: Sequence[tuple[BankStatement, Sequence[Columns]]]) -> list[_Written]:
     """Insert bank statements and their new lines, except lines marked as returned payments.
 
     Returns each statement's id, its number of new lines and those held-back lines by reserved id.
     """
-    db.session.add_all(statement for statement, _fresh in kept)
+    db.session.add_all(statement for statement, _lines in statements)
     db.session.flush()
-    keys = iter(bulk.reserve_ids(BankLine, sum(len(fresh) for _one, fresh in kept)))
-    rows, written = [], []
-    for statement, fresh in kept:
-        lines, of = list(zip(fresh, keys, strict=False)), (statement.id, statement.account_id)
-        rows += [_row(key, line, of, None) for line, key in lines if not line["sent_back"]]
-        written.append(
-            _Written(statement.id, len(fresh), {key: line for line, key in lines if line["sent_back"]})
+    keys = iter(bulk.reserve_ids(BankLine, sum(len(new_lines) for _stored, new_lines in statements)))
+    rows, inserted = [], []
+    for statement, new_lines in statements:
+        lines, parent_ids = list(zip(new_lines, keys, strict=False)), (statement.id, statement.account_id)
+        rows += [_row(key, line, parent_ids, None) for line, key in lines if not line["sent_back"]]
+        inserted.append(
+            _Written(statement.id, len(new_lines), {key: line for line, key in lines if line["sent_back"]})
         )
     bulk.insert_rows(BankLine, _COLUMNS, rows)
-    return written
+    return inserted
 
 
-def _row(key: int, line: Columns, of: tuple[int, int], returned_id: int | None) -> tuple[Any, ...]:
-    """Return a parsed bank statement line as a tuple for bulk insertion; `key` is its id and `of` is (statement id,
+def _row(
+    line_id: int, line: Columns, parent_ids: tuple[int, int], returned_id: int | None
+) -> tuple[Any, ...]:
+    """Return a parsed bank statement line as a tuple for bulk insertion; `line_id` is its id and `parent_ids` is (statement id,
     account id).
     """
-    return (key, *of, returned_id, line["amount"].fen, line["booked_on"].isoformat(), *_as_it_is(line))
+    return (
+        line_id,
+        *parent_ids,
+        returned_id,
+        line["amount"].fen,
+        line["booked_on"].isoformat(),
+        *_as_it_is(line),
+    )
 
 
-def _came_back(place: Place, back: Sequence[Columns], now: datetime) -> dict[bytes, int]:
+def _came_back(place: Place, return_lines: Sequence[Columns], now: datetime) -> dict[bytes, int]:
     """Identify the payment that each return line (退汇) refers to, notify its payee, and return line fingerprint ->
     payment id.
 
     A line is linked by its reference code, or by amount and name if only one payment, reversed ones included, fits.
     """
-    if not back:
+    if not return_lines:
         return {}
-    sent = statement_queries.sent_out(place.path, {line["amount"] for line in back})
+    sent = statement_queries.sent_out(place.path, {line["amount"] for line in return_lines})
     names = ledger_queries.names({payment.project_id for payment in sent})
     reversals = ledger_queries.reversals(place.path, {payment.amount for payment in sent})
-    found = {}
-    for line in back:
-        same = [payment for payment in sent if payment.amount == line["amount"]]
+    payment_ids = {}
+    for line in return_lines:
+        same_amount = [payment for payment in sent if payment.amount == line["amount"]]
         codes = [code for code in line["codes"].split() if not rules.is_order_code(code)]
         indexes = {line["name_index"], line["number_index"]} - {None}
-        since = [one for one in reversals if one.amount == line["amount"] and one.on >= line["booked_on"]]
-        if codes or any(indexes & one.names for one in since):
-            choice = [payment for payment in same if payment.code in codes]
+        later_reversals = [
+            reversal
+            for reversal in reversals
+            if reversal.amount == line["amount"] and reversal.on >= line["booked_on"]
+        ]
+        if codes or any(indexes & reversal.names for reversal in later_reversals):
+            candidates = [payment for payment in same_amount if payment.code in codes]
         else:
-            choice = [payment for payment in same if indexes & names.get(payment.project_id, frozenset())]
-        if len(choice) == 1:
-            found[line["mark"]] = choice[0].id
-            _tell(choice[0], now)
-    return found
+            candidates = [
+                payment for payment in same_amount if indexes & names.get(payment.project_id, frozenset())
+            ]
+        if len(candidates) == 1:
+            payment_ids[line["mark"]] = candidates[0].id
+            _tell(candidates[0], now)
+    return payment_ids
 
 
 def _tell(payment: statement_queries.SentOut, now: datetime) -> None:

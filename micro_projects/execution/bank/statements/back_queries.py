@@ -77,8 +77,8 @@ def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
     """Build the query for released payments of these amounts in and below an area that the bank could return: not
     reversed, and not advances to be repaid in full.
     """
-    debit, back = get_alias(LedgerAccount, "debit"), get_alias(Posting, "back")
-    asked_back = or_(
+    debit, reversal = get_alias(LedgerAccount, "debit"), get_alias(Posting, "back")
+    is_reclaimed = or_(
         exists().where(
             AdvanceOwed.contract_id == PaymentRequest.contract_id,
             Contract.id == AdvanceOwed.contract_id,
@@ -104,8 +104,8 @@ def _sent_out(path: str, amounts: Sequence[Money]) -> Executable:
         .where(
             starts_with(SubjectRow.path, path),
             Posting.amount.in_(amounts),
-            ~exists().where(back.act == "reverse", back.voucher_id == PaymentRequest.id),
-            ~and_(PaymentRequest.kind == "advance", asked_back),
+            ~exists().where(reversal.act == "reverse", reversal.voucher_id == PaymentRequest.id),
+            ~and_(PaymentRequest.kind == "advance", is_reclaimed),
         )
     )
 
@@ -137,7 +137,7 @@ def _refunds_out(path: str, amount: Money) -> Executable:
     """Build the query for the ten newest refunds of this amount that are matched to a bank line."""
     debit = aliased(LedgerAccount)
     ordered = and_(OrderedPayment.refund_id == PledgeMove.id, OrderedPayment.dropped_at.is_(None))
-    went_back = select(PledgeMove.id).where(PledgeMove.act != "contribute", PledgeMove.amount == amount)
+    refund_ids = select(PledgeMove.id).where(PledgeMove.act != "contribute", PledgeMove.amount == amount)
     return (
         select(BankMatch, BankLine, OrderedPayment, Pledge, SubjectRow.code, Project.title, Posting.number)
         .join(BankLine, BankLine.id == BankMatch.line_id)
@@ -151,7 +151,7 @@ def _refunds_out(path: str, amount: Money) -> Executable:
         .where(
             starts_with(SubjectRow.path, path),
             BankMatch.undone_at.is_(None),
-            PledgeMove.id.in_(went_back.correlate(None)),  # filter before scanning all matches
+            PledgeMove.id.in_(refund_ids.correlate(None)),  # filter before scanning all matches
         )
         .order_by(BankLine.booked_on.desc(), BankMatch.id.desc())
         .limit(10)
@@ -172,7 +172,7 @@ def refunds_waiting(matches: Sequence[BankMatch]) -> Sequence[tuple[Pledge, str,
         .join(Pledge, Pledge.id == PledgeMove.pledge_id)
         .join(Project, Project.id == Pledge.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
-        .where(Posting.id.in_([one.posting_id for one in matches]), ~ordered)
+        .where(Posting.id.in_([match.posting_id for match in matches]), ~ordered)
         .order_by(Posting.id)
     )
     return [(row[0], row[1], row[2], row[3]) for row in db.session.execute(query)]
@@ -199,27 +199,35 @@ def may_bring_back(path: str, back: BankLine) -> dict[str, WentOut]:
     """
     if back.returned_id is not None or back.amount < ZERO:
         return {}
-    named = {code for code in back.codes.split() if not rules.is_order_code(code)}
-    codes = {one.id: one.code for one in sent_out(path, [back.amount]) if not named or one.code in named}
-    out = _went_out(list(codes), back) if codes else {}
-    alone = {codes[key]: WentOut(line, [match], [key]) for key, (match, line) in out.items()}
-    return alone | _orders_out(path, back)
+    named_codes = {code for code in back.codes.split() if not rules.is_order_code(code)}
+    codes = {
+        payment.id: payment.code
+        for payment in sent_out(path, [back.amount])
+        if not named_codes or payment.code in named_codes
+    }
+    outgoing = _went_out(list(codes), back) if codes else {}
+    single_payments = {codes[key]: WentOut(line, [match], [key]) for key, (match, line) in outgoing.items()}
+    return single_payments | _orders_out(path, back)
 
 
-def _orders_out(path: str, back: BankLine) -> dict[str, WentOut]:
+def _orders_out(path: str, return_line: BankLine) -> dict[str, WentOut]:
     """Return, by code, the lump-sum orders in which several payments reported unpaid add up to the incoming line
-    `back`.
+    `return_line`.
     """
     parts: dict[tuple[str, BankLine], list[tuple[OrderedPayment, BankMatch]]] = {}
-    asked = _not_paid(path, back.amount, -back.amount, back.booked_on)
-    for place, number, ordered, match, line in db.session.execute(*asked):
+    statement = _not_paid(path, return_line.amount, -return_line.amount, return_line.booked_on)
+    for place, number, ordered, match, line in db.session.execute(*statement):
         parts.setdefault((rules.order_code(place, number), line), []).append((ordered, match))
     return {
-        code: WentOut(line, [m for _, m in those], [one.payment_id for one, _ in those if one.payment_id])
-        for (code, line), those in parts.items()
-        if len(those) > 1
-        and Money.sum(one.amount for one, _ in those) == back.amount
-        and all(code in one.codes.split() for one in (line, back) if one.codes)
+        code: WentOut(
+            line,
+            [item_match for _, item_match in pairs],
+            [item.payment_id for item, _ in pairs if item.payment_id],
+        )
+        for (code, line), pairs in parts.items()
+        if len(pairs) > 1
+        and Money.sum(item.amount for item, _ in pairs) == return_line.amount
+        and all(code in bank_line.codes.split() for bank_line in (line, return_line) if bank_line.codes)
     }
 
 
@@ -232,13 +240,13 @@ def _not_paid(path: str, came: Money, went: Money, on: date) -> Executable:
     payment, match, line).
     """
     paid = Posting.act.in_(PAID_OUT)
-    held = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
+    same_voucher = Posting.voucher_id == func.coalesce(OrderedPayment.payment_id, OrderedPayment.refund_id)
     return (
         select(Place.code, PaymentOrder.number, OrderedPayment, BankMatch, BankLine)
         .select_from(Place)
         .join(PaymentOrder, PaymentOrder.place_id == Place.id)
         .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)
-        .join(Posting, and_(held, paid == OrderedPayment.payment_id.is_not(None)))
+        .join(Posting, and_(same_voucher, paid == OrderedPayment.payment_id.is_not(None)))
         .join(BankMatch, and_(BankMatch.posting_id == Posting.id, BankMatch.undone_at.is_(None)))
         .join(BankLine, BankLine.id == BankMatch.line_id)
         .where(Place.path == path, PaymentOrder.state.in_(("sent", "turned_down")))
@@ -254,19 +262,25 @@ def called_back() -> ColumnElement[bool]:
 
     It still holds once the line is matched to a reversal, which that decision may have enabled.
     """
-    said, live = get_alias(BankMatch, "called back"), get_alias(BankMatch, "instead")
+    return_match, active_match = get_alias(BankMatch, "called back"), get_alias(BankMatch, "instead")
     posting = get_alias(Posting, "instead of called back")
-    reverses = select(live.id).join(posting, posting.id == live.posting_id).where(posting.act == "reverse")
-    reverses = reverses.where(live.line_id == said.line_id, live.undone_at.is_(None))
-    stands = or_(and_(said.sent_back, said.undone_at.is_(None)), reverses.exists())
-    is_back = exists().where(said.line_id == BankLine.id, said.ground == "bank_error", stands)
+    reverses = (
+        select(active_match.id)
+        .join(posting, posting.id == active_match.posting_id)
+        .where(posting.act == "reverse")
+    )
+    reverses = reverses.where(active_match.line_id == return_match.line_id, active_match.undone_at.is_(None))
+    is_active = or_(and_(return_match.sent_back, return_match.undone_at.is_(None)), reverses.exists())
+    is_back = exists().where(
+        return_match.line_id == BankLine.id, return_match.ground == "bank_error", is_active
+    )
     unmarked = and_(BankLine.amount > ZERO, BankLine.returned_id.is_(None), BankLine.codes == "")
     return and_(unmarked, is_back)
 
 
-def _went_out(payments: Sequence[int], back: BankLine) -> dict[int, tuple[BankMatch, BankLine]]:
+def _went_out(payments: Sequence[int], return_line: BankLine) -> dict[int, tuple[BankMatch, BankLine]]:
     """Return payment id -> (match, outgoing line) for those payments that were reported unpaid but booked no later
-    than `back`.
+    than `return_line`.
     """
     unpaid = exists().where(OrderedPayment.payment_id == PaymentRequest.id, OrderedPayment.unpaid != "")
     query = (
@@ -276,7 +290,11 @@ def _went_out(payments: Sequence[int], back: BankLine) -> dict[int, tuple[BankMa
         .join(Posting, Posting.id == BankMatch.posting_id)
         .join(PaymentRequest, PaymentRequest.id == Posting.voucher_id)
         .where(PaymentRequest.id.in_(payments), PaymentRequest.state == "released", unpaid)
-        .where(Posting.act.in_(PAID_OUT), BankMatch.undone_at.is_(None), BankLine.booked_on <= back.booked_on)
+        .where(
+            Posting.act.in_(PAID_OUT),
+            BankMatch.undone_at.is_(None),
+            BankLine.booked_on <= return_line.booked_on,
+        )
         .order_by(PaymentRequest.id)
     )
     return {key: (match, line) for key, match, line in db.session.execute(query)}
@@ -314,17 +332,20 @@ def in_doubt(accounts: Collection[int]) -> set[int | None]:
 @built_once
 def _select_in_doubt(accounts: Sequence[int]) -> Select[int | None]:
     """Build the query for refunds whose recorded return was undone and whose outgoing line is still unreconciled."""
-    back, live = aliased(BankMatch), aliased(BankMatch)
+    return_match, active_match = aliased(BankMatch), aliased(BankMatch)
     lines = select(BankLine.id).where(
         BankLine.account_id.in_(accounts),
-        ~exists().where(live.line_id == BankLine.id, live.undone_at.is_(None)),
+        ~exists().where(active_match.line_id == BankLine.id, active_match.undone_at.is_(None)),
     )
     return (
         select(Posting.voucher_id)
         .select_from(BankMatch)
         .join(Posting, Posting.id == BankMatch.posting_id)
-        .join(back, and_(back.line_id == BankMatch.line_id, back.sent_back))
-        .where(BankMatch.line_id.in_(lines), or_(back.id == BankMatch.id, back.at == BankMatch.undone_at))
+        .join(return_match, and_(return_match.line_id == BankMatch.line_id, return_match.sent_back))
+        .where(
+            BankMatch.line_id.in_(lines),
+            or_(return_match.id == BankMatch.id, return_match.at == BankMatch.undone_at),
+        )
         .where(Posting.act.not_in(PAID_OUT))
     )
 
@@ -344,29 +365,37 @@ def undone_together(said: Sequence[BankMatch]) -> Sequence[BankMatch]:
 
     A line that paid a whole order as one sum is undone together with all its returns.
     """
-    first, live = said[0], BankMatch.undone_at.is_(None)
+    first, is_active = said[0], BankMatch.undone_at.is_(None)
     line: int | None = first.line_id
     if first.sent_back:
         line = db.session.scalar(select(BankMatch.line_id).where(PART_BACK, BankMatch.undone_at == first.at))
         if line is None:
             return said_together(first)
-    back = db.session.scalars(select(BankMatch.undone_at).where(BankMatch.line_id == line, PART_BACK)).all()
-    if not back:
+    return_times = db.session.scalars(
+        select(BankMatch.undone_at).where(BankMatch.line_id == line, PART_BACK)
+    ).all()
+    if not return_times:
         return said
-    came = and_(BankMatch.sent_back, BankMatch.at.in_(back))
-    return db.session.scalars(select(BankMatch).where(live, or_(BankMatch.line_id == line, came))).all()
+    is_return = and_(BankMatch.sent_back, BankMatch.at.in_(return_times))
+    return db.session.scalars(
+        select(BankMatch).where(is_active, or_(BankMatch.line_id == line, is_return))
+    ).all()
 
 
 def paid_by(matches: Sequence[BankMatch]) -> Sequence[int]:
     """Return the ids of the payments that these matches show as paid, reversed or returned."""
     query = select(PaymentRequest.id).join(Posting, Posting.voucher_id == PaymentRequest.id)
-    back = {one.line_id: one.at for one in matches if one.sent_back}
+    return_times = {match.line_id: match.at for match in matches if match.sent_back}
     before = select(BankMatch.posting_id).where(
-        BankMatch.line_id.in_([one.line_id for one in matches]), BankMatch.undone_at.in_(list(back.values()))
+        BankMatch.line_id.in_([match.line_id for match in matches]),
+        BankMatch.undone_at.in_(list(return_times.values())),
     )
-    meant = [*(one.posting_id for one in matches), *(db.session.scalars(before) if back else ())]
-    postings = Posting.id.in_([one for one in meant if one])
-    lines = BankLine.id.in_(back)
+    posting_ids = [
+        *(match.posting_id for match in matches),
+        *(db.session.scalars(before) if return_times else ()),
+    ]
+    postings = Posting.id.in_([posting_id for posting_id in posting_ids if posting_id])
+    lines = BankLine.id.in_(return_times)
     returned = (
         select(PaymentRequest.id).join(BankLine, BankLine.returned_id == PaymentRequest.id).where(lines)
     )

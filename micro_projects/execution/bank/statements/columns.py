@@ -70,7 +70,7 @@ _RAW = kinds.checked(str)
 STATEMENT = Table(
     tuple(
         Column(key, name, kinds.TEXT if key == "way" else _RAW)
-        for key, name in (one.split(":") for one in _CALLED.split())
+        for key, name in (pair.split(":") for pair in _CALLED.split())
     )
 )
 """The columns to which a user can map a heading by hand."""
@@ -132,38 +132,42 @@ def find(book: Workbook, told: Mapping[str, str] | None = None) -> Found:
     for sheets in book.ways():
         choices = Choices.of(told).recall(sheets)
         located = [_locate(sheet, choices) for sheet in headings.select_sheets(sheets, choices)]
-        whole = [at for at in located if _is_complete(at.places) or at.doubts]
-        if len(whole) > 1:
-            whole = [at for at in whole if any(map(any, at.sheet.rows[at.below :]))] or whole[:1]
-        best = max(whole or located, key=lambda at: len(at.places))
+        complete = [header for header in located if _is_complete(header.places) or header.doubts]
+        if len(complete) > 1:
+            complete = [
+                header for header in complete if any(map(any, header.sheet.rows[header.below :]))
+            ] or complete[:1]
+        best = max(complete or located, key=lambda header: len(header.places))
         best = replace(
             best,
             layouts=tuple(
-                replace(one, has_hidden_rows=False) for one in headings.describe_sheets(sheets, best)
+                replace(layout, has_hidden_rows=False) for layout in headings.describe_sheets(sheets, best)
             ),
         )
-        if len(whole) > 1:
-            raise headings.refuse_several([at.sheet for at in whole], best.layouts)
-        if whole:
+        if len(complete) > 1:
+            raise headings.refuse_several([header.sheet for header in complete], best.layouts)
+        if complete:
             headings.require_no_doubts(best, STATEMENT)
             # An HTML export puts the account in a table of its own.
-            beside = [sheet for sheet in sheets if sheet is not best.sheet and not sheet.typed]
+            other_sheets = [sheet for sheet in sheets if sheet is not best.sheet and not sheet.typed]
             with headings.offer_layouts(best.layouts):
-                return _extract(best, beside)
+                return _extract(best, other_sheets)
         closest.append(best)
-    best = max(closest, key=lambda at: len(at.places))
+    best = max(closest, key=lambda header: len(header.places))
     raise Refused(NO_HEADINGS, headings=_list_unknown(best, best.written), layouts=best.layouts)
 
 
-def _is_complete(places: Mapping[str, int]) -> bool:
+def _is_complete(positions: Mapping[str, int]) -> bool:
     """Return whether the columns give each line's date and amount."""
-    return "on" in places and guessing.has_amounts(places)
+    return "on" in positions and guessing.has_amounts(positions)
 
 
-def _list_unknown(at: Headings, among: Collection[int]) -> list[str]:
+def _list_unknown(header: Headings, among: Collection[int]) -> list[str]:
     """Return the headings, of the columns `among`, that are neither read, ignored by hand nor otherwise known."""
-    settled = {*at.places.values(), *at.chosen}
-    names = (name for place, name in at.written.items() if place in among and place not in settled)
+    settled = {*header.places.values(), *header.chosen}
+    names = (
+        name for position, name in header.written.items() if position in among and position not in settled
+    )
     return [name for name in names if normalize_heading(name) not in {"", *NUMBERED, *_KNOWN}]
 
 
@@ -171,138 +175,173 @@ def _locate(sheet: Sheet, choices: Choices) -> Headings:
     """Return the sheet's likeliest heading row with its columns."""
     candidates = headings.list_candidates(sheet, Table(()), choices)
     if choices.get_heading_row(sheet) is None:
-        rows = (at for at in sheet.top_rows if "on" in _places([str(cell) for cell in sheet.rows[at]], {})[0])
+        rows = (
+            row_index
+            for row_index in sheet.top_rows
+            if "on" in _places([str(cell) for cell in sheet.rows[row_index]], {})[0]
+        )
         candidates += [
             Headings(
                 sheet,
-                at,
-                at + 1,
+                row_index,
+                row_index + 1,
                 {},
-                {n: as_text(cell) for n, cell in enumerate(sheet.rows[at]) if cell != ""},
+                {index: as_text(cell) for index, cell in enumerate(sheet.rows[row_index]) if cell != ""},
             )
-            for at in rows
+            for row_index in rows
         ]
-    matched = (_match(at, choices) for at in candidates)
-    return max(matched, key=lambda at: (_is_complete(at.places), 2 * len(at.places) - len(at.guessed)))
+    matched = (_match(header, choices) for header in candidates)
+    return max(
+        matched,
+        key=lambda header: (_is_complete(header.places), 2 * len(header.places) - len(header.guessed)),
+    )
 
 
-def _match(at: Headings, choices: Choices) -> Headings:
+def _match(header: Headings, choices: Choices) -> Headings:
     """Match a candidate heading row's columns: by choice, by known name, by wording, then by their cells."""
-    chosen = choices.match_columns(at.sheet.name, at.written)
-    sample = at.sheet.rows[at.below : at.below + SAMPLE_ROWS]
+    chosen = choices.match_columns(header.sheet.name, header.written)
+    sample = header.sheet.rows[header.below : header.below + SAMPLE_ROWS]
     cells = guessing.sample_transactions([[as_text(cell) for cell in row[:WIDEST]] for row in sample])
-    names = {n: at.written.get(n, "") for n in range(max([*at.written, *cells], default=-1) + 1)}
-    worded = {n: guessing.read_wording(name) for n, name in names.items() if n not in chosen}
+    names = {
+        index: header.written.get(index, "")
+        for index in range(max([*header.written, *cells], default=-1) + 1)
+    }
+    keys_by_wording = {
+        index: guessing.read_wording(name) for index, name in names.items() if index not in chosen
+    }
     # Without its brackets, 交易金额(收入) would pass for the amount of every line.
     sided = {
-        n
-        for n, key in worded.items()
-        if key in ("out", "in") and normalize_heading(names[n]) in COLUMNS["amount"]
+        index
+        for index, key in keys_by_wording.items()
+        if key in ("out", "in") and normalize_heading(names[index]) in COLUMNS["amount"]
     }
-    places, texts = _places(["" if n in chosen or n in sided else name for n, name in names.items()], {})
-    places |= {f"text:{n}": n for n in texts}
-    places |= {f"text:{n}" if key == "text" else key: n for n, key in chosen.items() if key}
-    named = set(places)
-    free = {n for n in worded if n not in places.values() and normalize_heading(names[n]) not in NUMBERED}
-    rivals = _add_worded(at, places, {n: worded[n] for n in sorted(free) if worded[n]})
+    positions, texts = _places(
+        ["" if index in chosen or index in sided else name for index, name in names.items()], {}
+    )
+    positions |= {f"text:{index}": index for index in texts}
+    positions |= {f"text:{index}" if key == "text" else key: index for index, key in chosen.items() if key}
+    named_keys = set(positions)
+    free = {
+        index
+        for index in keys_by_wording
+        if index not in positions.values() and normalize_heading(names[index]) not in NUMBERED
+    }
+    rivals = _add_worded(
+        header, positions, {index: keys_by_wording[index] for index in sorted(free) if keys_by_wording[index]}
+    )
     unknown = {
-        n for n in free - set(places.values()) if n in sided or normalize_heading(names[n]) not in _KNOWN
+        index
+        for index in free - set(positions.values())
+        if index in sided or normalize_heading(names[index]) not in _KNOWN
     }
-    places |= guessing.guess_from_cells(places, unknown, cells)
-    bare = [n for n in worded if normalize_heading(names[n]) == "账号"]  # zh only
-    if bare == [places.get("number")] and _names_other(
-        {key: n for key, n in places.items() if key != "number"}
+    positions |= guessing.guess_from_cells(positions, unknown, cells)
+    bare = [index for index in keys_by_wording if normalize_heading(names[index]) == "账号"]  # zh only
+    if bare == [positions.get("number")] and _names_other(
+        {key: index for key, index in positions.items() if key != "number"}
     ):
-        places["own"] = places.pop("number")
-        places |= {key: n for n, key in worded.items() if key == "number"}
+        positions["own"] = positions.pop("number")
+        positions |= {key: index for index, key in keys_by_wording.items() if key == "number"}
     return replace(
-        at,
-        places=places,
-        written={n: f"@{letter(n)}" for n in places.values()} | dict(at.written),
+        header,
+        places=positions,
+        written={index: f"@{letter(index)}" for index in positions.values()} | dict(header.written),
         chosen=chosen,
-        twice=tuple((n, places[key]) for n, key in chosen.items() if places.get(key, n) != n),
-        guessed=tuple(places.keys() - named),
+        twice=tuple(
+            (index, positions[key]) for index, key in chosen.items() if positions.get(key, index) != index
+        ),
+        guessed=tuple(positions.keys() - named_keys),
         doubts={
-            n: key for n, key in rivals.items() if key not in places and not guessing.has_amounts(places)
+            index: key
+            for index, key in rivals.items()
+            if key not in positions and not guessing.has_amounts(positions)
         },
         choices=choices,
     )
 
 
-def _add_worded(at: Headings, places: dict[str, int], worded: Mapping[int, str]) -> dict[int, str]:
-    """Add to `places` the columns that their wording identifies; return the money columns that rival each other."""
+def _add_worded(
+    header: Headings, positions: dict[str, int], keys_by_wording: Mapping[int, str]
+) -> dict[int, str]:
+    """Add to `positions` the columns that their wording identifies; return the money columns that rival each other."""
     rivals: dict[int, str] = {}
-    for key in [key for key in dict.fromkeys(worded.values()) if key not in places]:
-        fits = [n for n in worded if worded[n] == key]
+    for key in [key for key in dict.fromkeys(keys_by_wording.values()) if key not in positions]:
+        fits = [index for index in keys_by_wording if keys_by_wording[index] == key]
         if key == "text":
-            places |= {f"text:{n}": n for n in fits}
+            positions |= {f"text:{index}": index for index in fits}
             continue
         if len(fits) > 1:  # banks export empty and duplicate columns; every row counts in telling them apart
-            rows = at.sheet.rows[at.below :]
+            rows = header.sheet.rows[header.below :]
             contents = {
-                tuple(as_text(row[n]).lstrip("-0.") if n < len(row) else "" for row in rows): n
-                for n in fits[::-1]
+                tuple(as_text(row[index]).lstrip("-0.") if index < len(row) else "" for row in rows): index
+                for index in fits[::-1]
             }
-            fits = sorted(n for values, n in contents.items() if any(values)) or fits[:1]
+            fits = sorted(index for values, index in contents.items() if any(values)) or fits[:1]
         if len(fits) == 1 or key not in guessing.MONEY:
-            places[key] = fits[0]
+            positions[key] = fits[0]
         else:
             rivals |= dict.fromkeys(fits, key)
     return rivals
 
 
-def _extract(at: Headings, beside: Sequence[Sheet]) -> Found:
+def _extract(header: Headings, other_sheets: Sequence[Sheet]) -> Found:
     """Return the table below located headings. Raises `Refused` if it is not in yuan or has too many rows."""
-    sheet = at.sheet
-    for _, place in at.twice:
-        raise Refused(TWICE, heading=at.written[place])
-    for place in (at.places[key] for key in guessing.MONEY if key in at.places):
-        in_yuan = all(is_in_yuan(sheet, row, place) for row in range(at.first, at.below))
-        require(in_yuan, TEN_THOUSANDS, heading=at.written[place])
-    count = sum(1 for row in sheet.rows[at.below :] if any(row))
+    sheet = header.sheet
+    for _, position in header.twice:
+        raise Refused(TWICE, heading=header.written[position])
+    for position in (header.places[key] for key in guessing.MONEY if key in header.places):
+        in_yuan = all(is_in_yuan(sheet, row, position) for row in range(header.first, header.below))
+        require(in_yuan, TEN_THOUSANDS, heading=header.written[position])
+    count = sum(1 for row in sheet.rows[header.below :] if any(row))
     require(count <= MOST, TOO_MANY_ROWS, rows=count, most=MOST)
-    units = at.below < len(sheet.rows) and is_units(sheet.rows[at.below])
-    rows, notes = _apply_choices(at, [*_filled(sheet, at.below + units)])
-    heading = [str(cell) for cell in sheet.rows[at.first]]
-    titles = [*(row for one in beside for row in one.rows[:HEADED_WITHIN]), *sheet.rows[: at.first]]
-    places = {key: place for key, place in at.places.items() if ":" not in key}
-    texts = sorted(place for key, place in at.places.items() if ":" in key)
-    said = {normalize_heading(name): key for name, key in at.choices.items()}
-    former = [_places(heading, told) for told in ([{}, said] if said else [{}])]
+    units = header.below < len(sheet.rows) and is_units(sheet.rows[header.below])
+    rows, notes = _apply_choices(header, [*_filled(sheet, header.below + units)])
+    heading = [str(cell) for cell in sheet.rows[header.first]]
+    titles = [
+        *(row for other in other_sheets for row in other.rows[:HEADED_WITHIN]),
+        *sheet.rows[: header.first],
+    ]
+    positions = {key: position for key, position in header.places.items() if ":" not in key}
+    texts = sorted(position for key, position in header.places.items() if ":" in key)
+    user_mapping = {normalize_heading(name): key for name, key in header.choices.items()}
+    former = [_places(heading, overrides) for overrides in ([{}, user_mapping] if user_mapping else [{}])]
     return Found(
         "\t".join(as_text(cell) for row in titles for cell in row),
         rows,
-        places,
+        positions,
         texts,
         0 if sheet.typed else len(heading),
-        normalize_heading(at.written[places["on"]]),
-        _list_unknown(at, {place for _, row in rows for place, cell in enumerate(row) if cell.strip("-")}),
+        normalize_heading(header.written[positions["on"]]),
+        _list_unknown(
+            header, {position for _, row in rows for position, cell in enumerate(row) if cell.strip("-")}
+        ),
         any(_OR_PAYER.search(cell) for cell in heading),
-        at.layouts,
-        [*list_mapping_notes(at.layouts, STATEMENT), *notes],
-        [one for one in former if one != (places, texts) or "other" in places],
+        header.layouts,
+        [*list_mapping_notes(header.layouts, STATEMENT), *notes],
+        [mapping for mapping in former if mapping != (positions, texts) or "other" in positions],
     )
 
 
 def _apply_choices(
-    at: Headings, rows: list[tuple[int, list[str]]]
+    header: Headings, rows: list[tuple[int, list[str]]]
 ) -> tuple[list[tuple[int, list[str]]], list[Note]]:
     """Leave out rows and replace values as the user chose; return the rows with notes on both.
 
     Hidden rows are read: hiding a transaction does not undo it.
     """
-    skipped = at.choices.list_skipped(at.sheet)
+    skipped = header.choices.list_skipped(header.sheet)
     rows = [(number, row) for number, row in rows if number - 1 not in skipped]
-    hidden = [number for number, _ in rows if number - 1 in at.sheet.hidden or number - 1 in at.sheet.struck]
-    noted = ((SKIPPED, sorted(n + 1 for n in skipped)), (READ_ANYWAY, hidden))
+    hidden = [
+        number for number, _ in rows if number - 1 in header.sheet.hidden or number - 1 in header.sheet.struck
+    ]
+    noted = ((SKIPPED, sorted(index + 1 for index in skipped)), (READ_ANYWAY, hidden))
     notes = [Note(why, {"rows": format_rows(numbers)}) for why, numbers in noted if numbers]
-    for key in sorted(at.choices.meanings.keys() & at.places.keys()):
-        place, meanings, used = at.places[key], at.choices.meanings[key], {}
+    for key in sorted(header.choices.meanings.keys() & header.places.keys()):
+        position, meanings, used = header.places[key], header.choices.meanings[key], {}
         for _, row in rows:
-            if place < len(row) and (typed := row[place]) in meanings:
-                row[place] = used[typed] = meanings[typed]
+            if position < len(row) and (typed := row[position]) in meanings:
+                row[position] = used[typed] = meanings[typed]
         notes += [
-            Note(REPLACED, {"column": at.written[place], "typed": old, "meant": new})
+            Note(REPLACED, {"column": header.written[position], "typed": old, "meant": new})
             for old, new in used.items()
         ]
     return rows, notes
@@ -328,28 +367,33 @@ def as_text(cell: Value) -> str:
     return quoted[1] if quoted else typed
 
 
-def _places(heading: Sequence[str], said: Mapping[str, str]) -> tuple[dict[str, int], list[int]]:
+def _places(heading: Sequence[str], user_mapping: Mapping[str, str]) -> tuple[dict[str, int], list[int]]:
     """Return (column key -> index, indexes of memo columns) for a heading row.
 
-    Manual mappings in `said` take priority.
+    Manual mappings in `user_mapping` take priority.
     """
-    named = [normalize_heading(cell) for cell in heading]
-    own = {said[name]: at for at, name in enumerate(named) if said.get(name)}
-    whole = [normalize_heading(_OR_PAYER.sub(r"\1", cell)) for cell in heading]
-    free = ["" if name in said else called for name, called in zip(named, whole, strict=True)]
-    places = {}
+    normalised = [normalize_heading(cell) for cell in heading]
+    chosen = {user_mapping[name]: index for index, name in enumerate(normalised) if user_mapping.get(name)}
+    expanded = [normalize_heading(_OR_PAYER.sub(r"\1", cell)) for cell in heading]
+    free = [
+        "" if name in user_mapping else expanded_name
+        for name, expanded_name in zip(normalised, expanded, strict=True)
+    ]
+    positions = {}
     for column, names in COLUMNS.items():
-        at = own.get(column, next((free.index(name) for name in names if name in free), None))
-        if at is not None:
-            places[column] = at
-    if "own" in places and free[places["own"]] == "账号" and not _names_other(places):  # zh only
-        places["number"] = places.pop("own")  # with no other counterparty column, this must be theirs
-    words = {name for name, key in said.items() if key == "text"} | {*TEXTS} - said.keys()
-    return places, [at for at, name in enumerate(named) if name in words]
+        index = chosen.get(column, next((free.index(name) for name in names if name in free), None))
+        if index is not None:
+            positions[column] = index
+    if "own" in positions and free[positions["own"]] == "账号" and not _names_other(positions):  # zh only
+        positions["number"] = positions.pop("own")  # with no other counterparty column, this must be theirs
+    memo_headings = {name for name, key in user_mapping.items() if key == "text"} | {
+        *TEXTS
+    } - user_mapping.keys()
+    return positions, [index for index, name in enumerate(normalised) if name in memo_headings]
 
 
-def _names_other(places: Mapping[str, int]) -> bool:
+def _names_other(positions: Mapping[str, int]) -> bool:
     """Return whether a bank statement's recognised columns (key -> index) include the counterparty's name or
     account number.
     """
-    return any(column in places for column in ("name", "number", "other", "payee", "payer"))
+    return any(column in positions for column in ("name", "number", "other", "payee", "payer"))

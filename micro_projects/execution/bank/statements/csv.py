@@ -111,25 +111,25 @@ def read(
     `opening` and `closing` are typed balances for files that have none. `told` maps headings by hand to
     `columns.STATEMENT` keys.
     """
-    found = columns.find(read_workbook(data), told)
-    with offer_layouts(found.layouts):
-        result = _read(found, today, opening, closing)
-    return replace(result, notes=(*found.notes, *result.notes), unread=found.unread, layouts=found.layouts)
+    table = columns.find(read_workbook(data), told)
+    with offer_layouts(table.layouts):
+        result = _read(table, today, opening, closing)
+    return replace(result, notes=(*table.notes, *result.notes), unread=table.unread, layouts=table.layouts)
 
 
-def _read(found: columns.Found, today: date, opening: Money | None, closing: Money | None) -> Read:
+def _read(table: columns.Found, today: date, opening: Money | None, closing: Money | None) -> Read:
     """Convert a located table into a balance-checked statement, or into a list of faults."""
-    body = [*_without_feet(_rows(found), found.day)]
+    body = [*_without_feet(_rows(table), table.day)]
     remarks = [row.line for row in body if _is_remark(row)]
     rows = _unsigned(_by_mark([row for row in body if not _is_remark(row)]), "out")
     transactions = {row.line for row in rows}
     others = (
         row
-        for number, row in found.rows
-        if number not in transactions and found.day not in map(normalize_heading, row)
+        for number, row in table.rows
+        if number not in transactions and table.day not in map(normalize_heading, row)
     )
-    around = "\t".join([found.above, *("\t".join(row) for row in others)])
-    currency = labels.find_foreign_currency(around)
+    surrounding_text = "\t".join([table.above, *("\t".join(row) for row in others)])
+    currency = labels.find_foreign_currency(surrounding_text)
     require(not currency, FOREIGN, typed=currency[:40])
     lines, faults = [], [Fault(rows[0].line, NO_WAY)] if _says_no_way(rows) else []
     zero = [row.line for row in rows if _is_zero(row.cells)]
@@ -138,51 +138,51 @@ def _read(found: columns.Found, today: date, opening: Money | None, closing: Mon
             continue
         try:
             lines.append(_line(row, today))
-        except _Wrong as wrong:
-            faults.append(_build_fault(row, wrong))
-    own = {digits(row.cells["own"]): row.line for row in reversed(rows) if row.cells.get("own")}
-    if len(own) > 1:
-        faults.append(Fault(max(own.values()), OTHER_OWN))
-    labelled = labels.find_accounts(around)
-    if set(labelled[1:]) - set(labels.find_accounts(found.above)):  # a second account's lines follow
+        except _Wrong as error:
+            faults.append(_build_fault(row, error))
+    own_accounts = {digits(row.cells["own"]): row.line for row in reversed(rows) if row.cells.get("own")}
+    if len(own_accounts) > 1:
+        faults.append(Fault(max(own_accounts.values()), OTHER_OWN))
+    labelled = labels.find_accounts(surrounding_text)
+    if set(labelled[1:]) - set(labels.find_accounts(table.above)):  # a second account's lines follow
         faults.append(Fault(0, OTHER_OWN))
     if faults:
         return Read(faults=tuple(sorted(faults, key=lambda fault: fault.line)))
-    account = next(filter(None, (*own, *labelled)), "")
+    account = next(filter(None, (*own_accounts, *labelled)), "")
     possible = (
         (zero, Note(ZERO_LINES, {"rows": format_rows(zero)})),
         (remarks, Note(PASSED, {"rows": format_rows(remarks)})),
-        (found.unread, Note(UNREAD, {"heading": "、".join(name[:40] for name in found.unread)})),
+        (table.unread, Note(UNREAD, {"heading": "、".join(name[:40] for name in table.unread)})),
         (not account.strip("*"), Note(NO_OWN)),
     )
     notes = tuple(note for applies, note in possible if applies)
     if not lines:
-        return Read((_quiet(found.above, today, opening, closing, account),), notes=notes)
+        return Read((_quiet(table.above, today, opening, closing, account),), notes=notes)
     ordered, broken = _in_order(lines, _looks_turned(rows, lines[0], lines[-1], opening, closing))
     if broken:
         return Read(faults=(Fault(broken, BREAKS),))
-    made = replace(
+    statement = replace(
         _between(ordered, opening, closing, account),
-        either_side=found.either_side,
-        former=tuple(_read_as_before(found, ordered)),
+        either_side=table.either_side,
+        former=tuple(_read_as_before(table, ordered)),
     )
-    add_up(made)
-    return Read((made,), notes=notes)
+    add_up(statement)
+    return Read((statement,), notes=notes)
 
 
-def _build_fault(row: _Row, wrong: _Wrong) -> Fault:
+def _build_fault(row: _Row, error: _Wrong) -> Fault:
     """Return a row's fault, as a question if the user can say what a direction or date means."""
-    facts = {"typed": wrong.typed[:40]} if wrong.typed else {}
-    if wrong.why == NO_WAY:
+    facts = {"typed": error.typed[:40]} if error.typed else {}
+    if error.why == NO_WAY:
         return Fault(row.line, NO_WAY, facts, "way", row.cells["way"], ("收入", "支出"))  # zh only
-    key = "on" if wrong.why in (BAD_DAY, DAY_COUNT, WHICH_DAY) and wrong.typed else ""
-    return Fault(row.line, wrong.why, facts, key, wrong.typed)
+    key = "on" if error.why in (BAD_DAY, DAY_COUNT, WHICH_DAY) and error.typed else ""
+    return Fault(row.line, error.why, facts, key, error.typed)
 
 
-def _read_as_before(found: columns.Found, lines: Sequence[Line]) -> Iterator[tuple[Line, ...]]:
+def _read_as_before(table: columns.Found, lines: Sequence[Line]) -> Iterator[tuple[Line, ...]]:
     """Yield the lines as they read without guessed or mapped columns, so that an earlier import is recognised."""
-    for places, texts in found.former:
-        rows = {row.line: row for row in _rows(replace(found, places=places, texts=texts))}
+    for places, texts in table.former:
+        rows = {row.line: row for row in _rows(replace(table, places=places, texts=texts))}
         before = []
         for line in lines:
             row = rows[line.line]
@@ -195,9 +195,9 @@ def _read_as_before(found: columns.Found, lines: Sequence[Line]) -> Iterator[tup
         yield tuple(before)
 
 
-def _clean_number(typed: str) -> str:
+def _clean_number(text: str) -> str:
     """Return a counterparty's account number as digits and asterisks, or "" if it is something else."""
-    number = digits(typed.replace(",", "").removesuffix(".0"))
+    number = digits(text.replace(",", "").removesuffix(".0"))
     return number if re.fullmatch(r"[0-9*]+", number) else ""
 
 
@@ -210,34 +210,37 @@ def _is_remark(row: _Row) -> bool:
     return bool(labelled) or not any(re.fullmatch(r"\D{0,4}\d[\d,.E+]*\D{0,2}", cell) for cell in amounts)
 
 
-def _is_split(row: Sequence[str], found: columns.Found, usual: int) -> bool:
+def _is_split(row: Sequence[str], table: columns.Found, usual: int) -> bool:
     """Return whether a stray comma shifted a row's cells, as opposed to commas that merely trail it."""
-    if not 0 < found.width < len(row):
+    if not 0 < table.width < len(row):
         return False
-    if any(row[found.width :]):
+    if any(row[table.width :]):
         return True
-    sums = [found.places[column] for column in _SUMS if column in found.places]
+    sums = [table.places[column] for column in _SUMS if column in table.places]
     thousands = any(re.fullmatch(r"\D?\d{1,3},\d{3}(?:\.\d+)?", ",".join(row[at : at + 2])) for at in sums)
-    at = found.places.get("number", len(row))
+    at = table.places.get("number", len(row))
     return len(row) > usual and (thousands or any(cell[:1].isalpha() for cell in row[at : at + 1]))
 
 
-def _quiet(above: str, today: date, opening: Money | None, closing: Money | None, own: str) -> Statement:
-    """Build a bank statement with no transactions for account number `own`, ending on the last date in the title
-    text `above`, or else at the end of last month.
+def _quiet(
+    title_text: str, today: date, opening: Money | None, closing: Money | None, account_number: str
+) -> Statement:
+    """Build a bank statement with no transactions for account number `account_number`, ending on the last date in the title
+    text `title_text`, or else at the end of last month.
 
     Raises `Refused` unless both balances are given and equal.
     """
     require(opening is not None and closing is not None, QUIET)
     assert opening is not None and closing is not None
     days = [
-        _as_date(match) for match in _DAY_WITHIN.finditer(labels.ACCOUNT.sub("", normalize("NFKC", above)))
+        _as_date(match)
+        for match in _DAY_WITHIN.finditer(labels.ACCOUNT.sub("", normalize("NFKC", title_text)))
     ]
-    named = sorted(day for day in days if day and day <= today)
-    until = named[-1] if named else today.replace(day=1) - timedelta(days=1)
-    made = Statement((), opening, closing, named[0] if named else until, until, own)
-    add_up(made)
-    return made
+    past_days = sorted(day for day in days if day and day <= today)
+    until = past_days[-1] if past_days else today.replace(day=1) - timedelta(days=1)
+    statement = Statement((), opening, closing, past_days[0] if past_days else until, until, account_number)
+    add_up(statement)
+    return statement
 
 
 def _as_date(match: re.Match[str]) -> date | None:
@@ -254,8 +257,10 @@ def _is_zero(cells: Mapping[str, str]) -> bool:
     return bool(amounts) and all(re.fullmatch(r"[-+]?0+(?:\.0+)?", amount) for amount in amounts)
 
 
-def _between(lines: Sequence[Line], opening: Money | None, closing: Money | None, own: str) -> Statement:
-    """Build the bank statement of account number `own` from ordered lines, deriving missing opening and closing
+def _between(
+    lines: Sequence[Line], opening: Money | None, closing: Money | None, account_number: str
+) -> Statement:
+    """Build the bank statement of account number `account_number` from ordered lines, deriving missing opening and closing
     balances from running ones.
 
     Raises `Refused` if that is impossible.
@@ -267,26 +272,26 @@ def _between(lines: Sequence[Line], opening: Money | None, closing: Money | None
     if opening is None or closing is None:
         raise Refused(NEEDS_BALANCES)
     days = [line.on for line in lines]
-    return Statement(tuple(lines), opening, closing, min(days), max(days), own)
+    return Statement(tuple(lines), opening, closing, min(days), max(days), account_number)
 
 
-def _rows(found: columns.Found) -> Iterator[_Row]:
+def _rows(table: columns.Found) -> Iterator[_Row]:
     """Yield each table row with its cells keyed by column, signs normalised and memo columns joined."""
-    lengths = Counter(len(row) for _, row in found.rows)
+    lengths = Counter(len(row) for _, row in table.rows)
     usual = next((length for length, count in lengths.most_common(1) if count > 1), 0)
-    for number, row in found.rows:
-        cells = {column: row[at] if at < len(row) else "" for column, at in found.places.items()}
+    for number, row in table.rows:
+        cells = {column: row[index] if index < len(row) else "" for column, index in table.places.items()}
         cells |= {column: _signed(cells[column]) for column in _SUMS if column in cells}
-        words = dict.fromkeys(row[at] for at in found.texts if at < len(row) and row[at])
+        memos = dict.fromkeys(row[index] for index in table.texts if index < len(row) and row[index])
         first = next((cell for cell in row if cell), "")
-        wide = "1" if _is_split(row, found, usual) else ""
-        yield _Row(number, {**cells, "first": first, "wide": wide}, " ".join(words))
+        wide = "1" if _is_split(row, table, usual) else ""
+        yield _Row(number, {**cells, "first": first, "wide": wide}, " ".join(memos))
 
 
-def _signed(typed: str) -> str:
+def _signed(text: str) -> str:
     """Rewrite a negative number written with brackets, a trailing minus or another dash to use a leading minus."""
-    below = _BELOW.fullmatch(kinds.compact(typed))
-    return "-" + "".join(below.groups("")) if below else typed
+    negative = _BELOW.fullmatch(kinds.compact(text))
+    return "-" + "".join(negative.groups("")) if negative else text
 
 
 def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
@@ -307,8 +312,8 @@ def _without_feet(rows: Iterable[_Row], day: str) -> Iterator[_Row]:
 def _is_foot(row: _Row, day: str) -> bool:
     """Return whether a row is a total, remark, repeated heading or carried-over balance rather than a transaction."""
     if _DAY.fullmatch(row.cells["on"]):
-        moved = any(row.cells.get(column, "").strip("-—") for column in ("out", "in", "amount"))
-        return not moved and _CARRIED.search(row.text) is not None
+        has_amount = any(row.cells.get(column, "").strip("-—") for column in ("out", "in", "amount"))
+        return not has_amount and _CARRIED.search(row.text) is not None
     return _FOOT.search(row.cells["first"]) is not None or normalize_heading(row.cells["on"]) == day
 
 
@@ -320,16 +325,22 @@ def _by_mark(rows: list[_Row]) -> list[_Row]:
     """
     if not rows or "way" not in rows[0].cells or {"out", "in"} <= rows[0].cells.keys():
         return rows
-    ways = [row.cells["way"].upper() for row in rows]
+    directions = [row.cells["way"].upper() for row in rows]
     signs = {row.cells["amount"][0] for row in rows if re.search("[1-9]", row.cells["amount"])}
-    if ("-" in signs or signs == {"+"}) and not all(map(_MARK.fullmatch, ways)):
-        return [replace(row, cells={k: v for k, v in row.cells.items() if k != "way"}) for row in rows]
-    sides = ["out" if way.startswith(_OUT) else "in" if way.startswith(_IN) else "" for way in ways]
-    parted = [
+    if ("-" in signs or signs == {"+"}) and not all(map(_MARK.fullmatch, directions)):
+        return [
+            replace(row, cells={column: value for column, value in row.cells.items() if column != "way"})
+            for row in rows
+        ]
+    sides = [
+        "out" if direction.startswith(_OUT) else "in" if direction.startswith(_IN) else ""
+        for direction in directions
+    ]
+    split_rows = [
         replace(row, cells=row.cells | {"out": "", "in": "", side: row.cells["amount"]}) if side else row
         for row, side in zip(rows, sides, strict=True)
     ]
-    return _unsigned(parted, "in")
+    return _unsigned(split_rows, "in")
 
 
 def _unsigned(rows: list[_Row], side: str) -> list[_Row]:
@@ -365,8 +376,8 @@ def _line(row: _Row, today: date) -> Line:
     if _SCIENTIFIC.fullmatch(serial):
         raise _Wrong(LOST_SERIAL, serial)
     amount = _amount(cells)
-    other = ("payee", "payee_number") if amount < ZERO else ("payer", "payer_number")
-    name, number = _named(cells, *other)
+    counterparty_columns = ("payee", "payee_number") if amount < ZERO else ("payer", "payer_number")
+    name, number = _named(cells, *counterparty_columns)
     if _SCIENTIFIC.fullmatch(number):
         raise _Wrong(LOST_NUMBER, number)
     return Line(
@@ -387,27 +398,27 @@ def _named(cells: Mapping[str, str], name: str, number: str, *, number_first: bo
 
     Falls back to the payer or payee columns keyed `name` and `number`, then to a combined cell.
     """
-    said = cells.get("name") or cells.get(name, ""), cells.get("number") or cells.get(number, "")
-    if any(said) or not cells.get("other"):
-        return said
+    explicit = cells.get("name") or cells.get(name, ""), cells.get("number") or cells.get(number, "")
+    if any(explicit) or not cells.get("other"):
+        return explicit
     if number_first and (leading := re.fullmatch(r"([0-9*]{8,34})[\s/|,，]*([^0-9*].*)", cells["other"])):
         return leading[2].strip("/"), leading[1]
-    both = re.fullmatch(r"(.*?)[\s/|,，]*([0-9*]{8,34})?", cells["other"])
-    return (both[1], both[2] or "") if both else (cells["other"], "")
+    match = re.fullmatch(r"(.*?)[\s/|,，]*([0-9*]{8,34})?", cells["other"])
+    return (match[1], match[2] or "") if match else (cells["other"], "")
 
 
-def _day(typed: str, today: date) -> date:
+def _day(text: str, today: date) -> date:
     """Parse a transaction date. Raises `_Wrong` if it is unreadable, ambiguous or in the future."""
-    match = _DAY.fullmatch(written := normalize("NFKC", typed))
+    match = _DAY.fullmatch(normalised := normalize("NFKC", text))
     if not match:
-        raise _Wrong(kinds.why_no_day(written, WHICH_DAY, DAY_COUNT, BAD_DAY), typed)
+        raise _Wrong(kinds.why_no_day(normalised, WHICH_DAY, DAY_COUNT, BAD_DAY), text)
     try:
         year, month, day = (int(part) for part in match.groups() if part)
         on = date(year, month, day)
-    except ValueError as wrong:
-        raise _Wrong(BAD_DAY, typed) from wrong
+    except ValueError as error:
+        raise _Wrong(BAD_DAY, text) from error
     if on > today:
-        raise _Wrong(LATER, typed)
+        raise _Wrong(LATER, text)
     return on
 
 
@@ -431,15 +442,15 @@ def _amount(cells: Mapping[str, str]) -> Money:
     return amount
 
 
-def _sum(typed: str) -> Money:
+def _sum(text: str) -> Money:
     """Parse a signed amount, treating blanks and dashes as zero. Raises `_Wrong` if it is invalid."""
-    plain = normalize_width(typed).replace(" ", "")
+    plain = normalize_width(text).replace(" ", "")
     if plain in ("", "-", "--", "—"):
         return ZERO
     try:
         amount = Money.parse(plain.lstrip("+-"))
     except Refused as refused:
-        raise _Wrong(LOST_SUM if _SCIENTIFIC.fullmatch(plain) else BAD_SUM, typed) from refused
+        raise _Wrong(LOST_SUM if _SCIENTIFIC.fullmatch(plain) else BAD_SUM, text) from refused
     return -amount if plain.startswith("-") else amount
 
 
@@ -450,36 +461,36 @@ def _looks_turned(
 
     Compares the first and last lines by date, then typed balances, time and serial number.
     """
-    written = {row.line: row.cells["on"] for row in rows}
-    counted = len(first.serial) == len(last.serial) and (first.serial + last.serial).isdigit()
+    date_texts = {row.line: row.cells["on"] for row in rows}
+    has_sequential_serials = len(first.serial) == len(last.serial) and (first.serial + last.serial).isdigit()
 
-    def age(line: Line) -> tuple[object, ...]:
+    def get_recency_key(line: Line) -> tuple[object, ...]:
         """Return a key by which later bank statement lines compare as greater."""
         opens = line.balance is not None and line.balance - line.amount == opening
-        time = [int(part) for part in re.findall(r"\d{1,14}", written[line.line])]
-        return line.on, not opens, line.balance == closing, time, counted and line.serial
+        time = [int(part) for part in re.findall(r"\d{1,14}", date_texts[line.line])]
+        return line.on, not opens, line.balance == closing, time, has_sequential_serials and line.serial
 
-    return age(first) > age(last)
+    return get_recency_key(first) > get_recency_key(last)
 
 
-def _in_order(lines: Sequence[Line], turned: bool) -> tuple[Sequence[Line], int]:
+def _in_order(lines: Sequence[Line], looks_reversed: bool) -> tuple[Sequence[Line], int]:
     """Return a bank statement's lines oldest first, and the row number at which the running balance breaks (0 if it
     never does).
 
-    If the balances fit in both directions, `turned` (the file seems to be newest first) decides.
+    If the balances fit in both directions, `looks_reversed` (the file seems to be newest first) decides.
     """
     newest_first = lines[0].on > lines[-1].on
     if any(line.balance is None for line in lines):
         ordered = [replace(line, balance=None) for line in lines]
         return (ordered[::-1] if newest_first else ordered), 0
-    ways = (lines[::-1], lines) if turned else (lines, lines[::-1])
-    by_day = [sorted(way, key=lambda line: line.on) for way in ways]
-    tried = [(way, _broken(way)) for way in (*ways, *by_day)]
-    whole = next((way for way, broken in tried if not broken), None)
-    if whole is not None:
-        return whole, 0
-    way, broken = min(tried, key=lambda pair: len(pair[1]))
-    return way, broken[0]
+    orderings = (lines[::-1], lines) if looks_reversed else (lines, lines[::-1])
+    by_day = [sorted(ordering, key=lambda line: line.on) for ordering in orderings]
+    attempts = [(ordering, _broken(ordering)) for ordering in (*orderings, *by_day)]
+    consistent = next((ordering for ordering, broken in attempts if not broken), None)
+    if consistent is not None:
+        return consistent, 0
+    ordering, broken = min(attempts, key=lambda pair: len(pair[1]))
+    return ordering, broken[0]
 
 
 def _broken(lines: Sequence[Line]) -> list[int]:

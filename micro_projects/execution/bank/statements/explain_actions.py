@@ -86,7 +86,7 @@ def _explain_all(
     by: Actor,
     place: Place,
     keys: Collection[str],
-    there: Sequence[Foreign],
+    candidates: Sequence[Foreign],
     ground: str,
     reason: str,
     now: datetime,
@@ -94,11 +94,11 @@ def _explain_all(
 ) -> None:
     """Store one explanation of why they have no ledger posting for all the bank lines in `keys`.
 
-    Raises `Refused` if a line is not among the eligible lines `there` or the reason is missing.
+    Raises `Refused` if a line is not among the eligible lines `candidates` or the reason is missing.
     """
     require(keys, refusals.NO_LINES)
     require(ground in rules.GROUNDS and reason.strip(), refusals.REASON_NEEDED)
-    lines = {one.key: one.line for one in there}
+    lines = {candidate.key: candidate.line for candidate in candidates}
     require(set(keys) <= lines.keys(), refusals.NOT_TOGETHER)
     chosen = [lines[key] for key in dict.fromkeys(keys)]
     _keep(by, place, [_Said(line, ground, reason, rule) for line in chosen], now)
@@ -113,29 +113,36 @@ class _Said(NamedTuple):
     rule: BankRule | None
 
 
-def _keep(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
+def _keep(by: Actor, place: Place, explanations: Sequence[_Said], now: datetime) -> int:
     """Store explanations of bank lines that have no ledger posting, write the audit entry and return how many took
     effect without review.
     """
-    count = _store(by, place, said, now)
+    count = _store(by, place, explanations, now)
     journal.write_audit_entry(
-        by, "bank.explain", None, now, place=place.id, lines=[one.line.id for one in said]
+        by,
+        "bank.explain",
+        None,
+        now,
+        place=place.id,
+        lines=[explanation.line.id for explanation in explanations],
     )
     return count
 
 
-def _store(by: Actor, place: Place, said: Sequence[_Said], now: datetime) -> int:
+def _store(by: Actor, place: Place, explanations: Sequence[_Said], now: datetime) -> int:
     """Store explanations of bank lines that have no ledger posting and return how many took effect.
 
     Those in a month whose explained total exceeds the limit wait for a second person's review.
     """
     db.session.flush()
-    above = review_queries.find_months_to_review(place.id, [one.line for one in said])
+    review_months = review_queries.find_months_to_review(
+        place.id, [explanation.line for explanation in explanations]
+    )
     at = bulk.encode_instant(now)
     matches, reviews = [], []
-    for line, ground, reason, rule in said:
+    for line, ground, reason, rule in explanations:
         row = (line.id, ground, reason, rule.id if rule else None, at)
-        if line.booked_on.replace(day=1) in above:
+        if line.booked_on.replace(day=1) in review_months:
             reviews.append((*row, rule.by_id if rule else by.id))
         else:
             matches.append((*row, by.id, rule is None, ""))
@@ -162,20 +169,24 @@ def remember(
     filters that narrow the lookup.
     """
     permit(by, "bank.settle", place.id, place.path)
-    who, words = (one.strip() for one in like)
-    exact = rules.plain_name(who) or len(rules.plain_name(words)) >= rules.FEWEST_SIGNS
-    require(exact, refusals.RULE_TOO_WIDE)
+    counterparty, memo = (text.strip() for text in like)
+    is_specific = rules.plain_name(counterparty) or len(rules.plain_name(memo)) >= rules.FEWEST_SIGNS
+    require(is_specific, refusals.RULE_TOO_WIDE)
     waiting = explain_queries.foreign(place, *only)
-    there = [one for one in waiting if rules.is_like(who, words, one.words.name, one.words.text)]
-    left = {one.key for one in there[: rules.MOST_TOGETHER]} - set(keys)
-    require(not (keys and left), refusals.RULE_TAKES_MORE, count=len(left))
+    candidates = [
+        candidate
+        for candidate in waiting
+        if rules.is_like(counterparty, memo, candidate.words.name, candidate.words.text)
+    ]
+    unselected = {candidate.key for candidate in candidates[: rules.MOST_TOGETHER]} - set(keys)
+    require(not (keys and unselected), refusals.RULE_TAKES_MORE, count=len(unselected))
     wrapped = people.vault().new_key()
     rule = BankRule(
         place_id=place.id,
         number=explain_queries.next_number(place.id),
         ground=ground,
         wrapped=wrapped,
-        sealed=seals.seal(wrapped, seals.RULE, Words(who, "", words)),
+        sealed=seals.seal(wrapped, seals.RULE, Words(counterparty, "", memo)),
         reason=reason,
         by_id=by.id,
         at=now,
@@ -184,10 +195,10 @@ def remember(
     )
     db.session.add(rule)
     db.session.flush()
-    _explain_all(by, place, keys, there, ground, reason, now, rule)
+    _explain_all(by, place, keys, candidates, ground, reason, now, rule)
     journal.write_audit_entry(by, "bank.remember", None, now, place=place.id, rule=rule.number)
     chosen = set(keys)
-    explain_remembered(by, place, now, [one for one in waiting if one.key not in chosen])
+    explain_remembered(by, place, now, [candidate for candidate in waiting if candidate.key not in chosen])
     return rule
 
 
@@ -199,21 +210,24 @@ def explain_remembered(
 
     The caller has checked permission.
     """
-    kept = explain_queries.remembered(place.id)
+    saved_rules = explain_queries.remembered(place.id)
     if waiting is None:
         waiting = (
-            explain_queries.foreign(place, explain_queries.naming([one.like.name for one in kept]))
-            if kept
+            explain_queries.foreign(place, explain_queries.naming([saved.like.name for saved in saved_rules]))
+            if saved_rules
             else []
         )
-    fitting = [(one.line, next((rule for rule in kept if rule.fits(one.words)), None)) for one in waiting]
-    undone = explain_queries.undone([line.id for line, like in fitting if like])
-    said = [
-        _Said(line, like.rule.ground, like.rule.reason, like.rule)
-        for line, like in fitting
-        if like is not None and line.id not in undone
+    fitting = [
+        (candidate.line, next((rule for rule in saved_rules if rule.fits(candidate.words)), None))
+        for candidate in waiting
     ]
-    return _keep(by, place, said, now) if said else 0
+    undone = explain_queries.undone([line.id for line, matching_rule in fitting if matching_rule])
+    explanations = [
+        _Said(line, matching_rule.rule.ground, matching_rule.rule.reason, matching_rule.rule)
+        for line, matching_rule in fitting
+        if matching_rule is not None and line.id not in undone
+    ]
+    return _keep(by, place, explanations, now) if explanations else 0
 
 
 def end_rule(by: Actor, place: Place, rule: BankRule, now: datetime) -> None:

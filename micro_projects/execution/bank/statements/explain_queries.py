@@ -45,7 +45,7 @@ class Foreign(NamedTuple):
         return f"{self.statement}-{self.line.number}"
 
 
-def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
+def foreign(place: Place, *conditions: ColumnElement[bool]) -> list[Foreign]:
     """Return the area's unreconciled bank statement lines that cannot be project money, oldest first; `only` adds
     filters.
 
@@ -53,31 +53,31 @@ def foreign(place: Place, *only: ColumnElement[bool]) -> list[Foreign]:
     a posting cancelled around that time. Those need individual decisions.
     """
     accounts = queries.accounts(place.id)
-    ids = [one.id for one in accounts]
-    rows = statement_queries.undecided_of(ids, only=(*only, ~review_queries.is_pending()))
+    ids = [account.id for account in accounts]
+    rows = statement_queries.undecided_of(ids, only=(*conditions, ~review_queries.is_pending()))
     if not rows:
         return []
-    single = ledger_queries.movements(place.path)
-    whole = [order for one in ids for order in ledger_queries.whole_orders(one, single)]
-    sums = {movement.amount for movement in single + whole}
-    firms = _firms(place.path)
-    read = {wrapped: seals.reader(wrapped) for wrapped in {row.wrapped for row in rows}}
-    found_ = [
-        Foreign(row.line, row.statement, read[row.wrapped](row.line.sealed))
+    movements = ledger_queries.movements(place.path)
+    lump_sums = [order for account_id in ids for order in ledger_queries.whole_orders(account_id, movements)]
+    sums = {movement.amount for movement in movements + lump_sums}
+    contractor_indexes = _firms(place.path)
+    decryptors = {wrapped: seals.reader(wrapped) for wrapped in {row.wrapped for row in rows}}
+    candidates = [
+        Foreign(row.line, row.statement, decryptors[row.wrapped](row.line.sealed))
         for row in rows
         if not row.line.codes
         and row.line.returned_id is None
         and row.line.amount not in sums
-        and not firms & {row.line.name_index, row.line.number_index}
+        and not contractor_indexes & {row.line.name_index, row.line.number_index}
     ]
-    if not any(one.line.amount > ZERO for one in found_):
-        return found_
-    refunds, struck = _refunds(place.path), struck_sums(place.path)
+    if not any(candidate.line.amount > ZERO for candidate in candidates):
+        return candidates
+    refunds, reversed_income = _refunds(place.path), struck_sums(place.path)
     return [
-        one
-        for one in found_
-        if not _came_back(one.words, refunds.get(one.line.amount, []))
-        and not any(may_be(one.line, amount, at) for amount, at in struck)
+        candidate
+        for candidate in candidates
+        if not _came_back(candidate.words, refunds.get(candidate.line.amount, []))
+        and not any(may_be(candidate.line, amount, at) for amount, at in reversed_income)
     ]
 
 
@@ -95,11 +95,13 @@ def _refunds(path: str) -> dict[Money, list[str]]:
     return names
 
 
-def _came_back(words: Words, refunded: Sequence[str]) -> bool:
+def _came_back(line_text: Words, refunded: Sequence[str]) -> bool:
     """Return whether a line could be a returned refund to one of the `refunded` names: its memo says so or it names
     one.
     """
-    return any(rules.says_sent_back(words.text) or rules.same_name(name, words.name) for name in refunded)
+    return any(
+        rules.says_sent_back(line_text.text) or rules.same_name(name, line_text.name) for name in refunded
+    )
 
 
 def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[bool]:
@@ -110,8 +112,8 @@ def among(fitting: Sequence[Foreign], read: Sequence[Foreign]) -> ColumnElement[
     """
     if len(fitting) > MOST_NAMED:
         return true()
-    newest = max((one.line.id for one in read), default=0)
-    return or_(BankLine.id.in_([one.line.id for one in fitting]), BankLine.id > newest)
+    newest = max((item.line.id for item in read), default=0)
+    return or_(BankLine.id.in_([item.line.id for item in fitting]), BankLine.id > newest)
 
 
 def naming(names: Sequence[str]) -> ColumnElement[bool]:
@@ -130,10 +132,10 @@ def _firms(path: str) -> frozenset[bytes]:
 @built_once
 def _firms_in(path: str) -> Executable:
     """Build the query for the names and account indexes of contractors that worked in an area."""
-    worked = working(starts_with(SubjectRow.path, path))
+    engagements = working(starts_with(SubjectRow.path, path))
     return (
         select(Contractor.name, PayeeAccount.number_index)
-        .join(worked, worked.c.contractor_id == Contractor.id)
+        .join(engagements, engagements.c.contractor_id == Contractor.id)
         .outerjoin(PayeeAccount, PayeeAccount.contractor_id == Contractor.id)
         .distinct()
     )

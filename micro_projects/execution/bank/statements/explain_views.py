@@ -35,73 +35,83 @@ def explain_lines(place: str) -> Any:
 
     The `look` button only searches.
     """
-    here, find, form = get_permitted_place(place, "bank.settle"), FindLike(), ExplainTogether()
-    there = explain_queries.foreign(here)
+    area, search_form, form = get_permitted_place(place, "bank.settle"), FindLike(), ExplainTogether()
+    candidates = explain_queries.foreign(area)
     if request.method != "POST":
-        _begin_like(find, there, request.args.get("like", ""))
-    who, words = find.who.data or "", find.words.data or ""
-    found = [one for one in there if rules.is_like(who, words, one.words.name, one.words.text)]
-    form.lines.choices = [SelectChoice(one.key, _said(one)) for one in found[: rules.MOST_TOGETHER]]
-    only = explain_queries.among(found, there)
-    looks = request.method != "POST" or "look" in request.form
-    if looks and (who or words):
-        form.lines.data = [one.key for one in found[: rules.MOST_TOGETHER]]
+        _begin_like(search_form, candidates, request.args.get("like", ""))
+    counterparty, memo = search_form.who.data or "", search_form.words.data or ""
+    matching = [
+        candidate
+        for candidate in candidates
+        if rules.is_like(counterparty, memo, candidate.words.name, candidate.words.text)
+    ]
+    form.lines.choices = [
+        SelectChoice(candidate.key, _said(candidate)) for candidate in matching[: rules.MOST_TOGETHER]
+    ]
+    line_filter = explain_queries.among(matching, candidates)
+    is_search = request.method != "POST" or "look" in request.form
+    if is_search and (counterparty or memo):
+        form.lines.data = [candidate.key for candidate in matching[: rules.MOST_TOGETHER]]
 
-    def do(now: datetime) -> None:
+    def explain_selected(now: datetime) -> None:
         """Record the selected bank lines as unrelated to projects, with the submitted reason, also saving a rule
         for similar lines if requested.
         """
-        keys, said = form.lines.data or [], (form.ground.data, form.reason.data or "", now, only)
+        keys, arguments = form.lines.data or [], (form.ground.data, form.reason.data or "", now, line_filter)
         if form.remember.data:
-            explain_actions.remember(get_actor(), here, keys, (who, words), *said)
+            explain_actions.remember(get_actor(), area, keys, (counterparty, memo), *arguments)
         else:
-            explain_actions.explain_together(get_actor(), here, keys, *said)
+            explain_actions.explain_together(get_actor(), area, keys, *arguments)
 
-    def page(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the form for explaining several bank statement lines at once, with any error."""
         return render_template(
             "execution/bank/statements/explain.html",
-            place=here,
-            find=find,
+            place=area,
+            find=search_form,
             form=form,
-            count=len(found),
+            count=len(matching),
             limit=review_queries.get_limit(),
             extra=format_refusal_lines(refused),
         )
 
-    return page(None) if looks else handle_form(form, do, page, url_for("bank.undecided", place=place))
+    return (
+        render_page(None)
+        if is_search
+        else handle_form(form, explain_selected, render_page, url_for("bank.undecided", place=place))
+    )
 
 
-def _begin_like(find: FindLike, there: Sequence[Foreign], key: str) -> None:
+def _begin_like(search_form: FindLike, candidates: Sequence[Foreign], key: str) -> None:
     """Prefill the search form from the line with this key: its counterparty and the longest non-numeric word of its
     memo.
     """
-    one = next((one for one in there if one.key == key), None)
-    if one is not None:
-        find.who.data = one.words.name
-        find.words.data = max(re.split(r"[\W\d_]+", one.words.text), key=len)
+    candidate = next((candidate for candidate in candidates if candidate.key == key), None)
+    if candidate is not None:
+        search_form.who.data = candidate.words.name
+        search_form.words.data = max(re.split(r"[\W\d_]+", candidate.words.text), key=len)
 
 
-def _said(one: Foreign) -> str:
+def _said(candidate: Foreign) -> str:
     """Return a bank line's checkbox label: date, direction, amount, counterparty and memo."""
-    words = " · ".join(part for part in (one.words.name, one.words.text) if part)
-    sum_ = money(Money(abs(one.line.amount.fen)))
-    facts = {"day": day(one.line.booked_on), "sum": sum_, "words": words}
-    said = _("%(day)s付出%(sum)s %(words)s", **facts)
-    return str(said if one.line.amount < ZERO else _("%(day)s收到%(sum)s %(words)s", **facts))
+    text = " · ".join(part for part in (candidate.words.name, candidate.words.text) if part)
+    sum_ = money(Money(abs(candidate.line.amount.fen)))
+    facts = {"day": day(candidate.line.booked_on), "sum": sum_, "words": text}
+    outgoing_label = _("%(day)s付出%(sum)s %(words)s", **facts)
+    return str(outgoing_label if candidate.line.amount < ZERO else _("%(day)s收到%(sum)s %(words)s", **facts))
 
 
 @bp.get("/c/<place>/bank/rules")
 @allow("bank.look")
 def line_rules(place: str) -> Any:
     """List the area's saved rules for explaining bank lines, including deactivated ones."""
-    here = get_permitted_place(place, "bank.look")
+    area = get_permitted_place(place, "bank.look")
     return render_template(
         "execution/bank/statements/rules.html",
-        place=here,
-        rules=explain_queries.remembered(here.id, ended=True),
+        place=area,
+        rules=explain_queries.remembered(area.id, ended=True),
         grounds=rules.GROUNDS,
-        may_settle=_may_settle(here),
+        may_settle=_may_settle(area),
     )
 
 
@@ -114,7 +124,7 @@ def _may_settle(place: Place) -> bool:
 @allow("bank.settle")
 def end_line_rule(place: str, number: int) -> Any:
     """Deactivate a saved rule for explaining bank lines and redirect to the list."""
-    here = get_permitted_place(place, "bank.settle")
+    area = get_permitted_place(place, "bank.settle")
     with begin_write() as now:
-        explain_actions.end_rule(get_actor(), here, explain_queries.rule(here.id, number), now)
+        explain_actions.end_rule(get_actor(), area, explain_queries.rule(area.id, number), now)
     return redirect(url_for("bank.line_rules", place=place), 303)

@@ -60,25 +60,27 @@ def read(
 def ready(account: PayingAccount, data: bytes, found: Sequence[Statement]) -> list[Ready]:
     """Encrypt and fingerprint parsed statements for import. Raises `Refused` if one belongs to another account."""
     is_own(account, found)
-    open_ = ledger_queries.movements(account.path)  # compile these queries before taking the write lock
-    ledger_queries.whole_orders(account.id, open_)
-    made = []
-    for n, one in enumerate(found):
+    movements = ledger_queries.movements(account.path)  # compile these queries before taking the write lock
+    ledger_queries.whole_orders(account.id, movements)
+    prepared = []
+    for n, statement in enumerate(found):
         wrapped = people.vault().new_key()
         # empty statement files are identical every month
-        day = b"" if one.lines else one.until.isoformat().encode()
+        day = b"" if statement.lines else statement.until.isoformat().encode()
         digest = hashlib.sha256(hashlib.sha256(data).digest() + bytes([n % 256, n // 256]) + day).digest()
         lines = [
             _columns(wrapped, line, mark, number)
-            for number, (line, mark) in enumerate(zip(one.lines, _marks(account, one), strict=True), 1)
+            for number, (line, mark) in enumerate(
+                zip(statement.lines, _marks(account, statement), strict=True), 1
+            )
         ]
         # balances are typed only for single statements
-        own = _anew(account, one, digest) if len(found) == 1 else digest
-        made.append(Ready(one, own, wrapped, lines, own != digest))
-    return made
+        import_digest = _anew(account, statement, digest) if len(found) == 1 else digest
+        prepared.append(Ready(statement, import_digest, wrapped, lines, import_digest != digest))
+    return prepared
 
 
-def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
+def _anew(account: PayingAccount, statement: Statement, digest: bytes) -> bytes:
     """Return the duplicate-detection digest under which to import a bank statement file: its latest one, or a new
     one if the opening balance was corrected.
 
@@ -88,34 +90,37 @@ def _anew(account: PayingAccount, one: Statement, digest: bytes) -> bytes:
     last: tuple[bytes, Money | None] = digest, None
     while (opening := known_queries.opening(account.id, digest)) is not None:
         last, digest = (digest, opening), digest_after(digest)
-    if last[1] in (None, one.opening):
+    if last[1] in (None, statement.opening):
         return last[0]
-    return digest if known(account, [one]) == len(one.lines) else first
+    return digest if known(account, [statement]) == len(statement.lines) else first
 
 
 def known(account: PayingAccount, found: Sequence[Statement]) -> int:
     """Return how many of the statements' lines were already imported."""
-    return len(queries.known_marks(account.id, [mark for one in found for mark in _marks(account, one)]))
+    return len(
+        queries.known_marks(account.id, [mark for statement in found for mark in _marks(account, statement)])
+    )
 
 
-def _marks(account: PayingAccount, one: Statement) -> list[bytes]:
+def _marks(account: PayingAccount, statement: Statement) -> list[bytes]:
     """Return the keyed fingerprint that identifies each line of a bank statement across imports, using a legacy
     fingerprint where the line is already stored under one.
     """
     index = people.vault().index
-    own, *former = [
-        [index(seals.LINE, mark) for mark in way] for way in (marks(one.lines), *former_marks(one))
+    fingerprints, *former = [
+        [index(seals.LINE, mark) for mark in variant]
+        for variant in (marks(statement.lines), *former_marks(statement))
     ]
     if not former:
-        return own
-    there = known_queries.marks(account.id, one.since, one.until)
-    taken = there.intersection(own)
-    for way in former:
-        for at, mark in enumerate(way):
-            if own[at] not in there and mark in there and mark not in taken:
-                own[at] = mark
+        return fingerprints
+    stored = known_queries.marks(account.id, statement.since, statement.until)
+    taken = stored.intersection(fingerprints)
+    for variant in former:
+        for position, mark in enumerate(variant):
+            if fingerprints[position] not in stored and mark in stored and mark not in taken:
+                fingerprints[position] = mark
                 taken.add(mark)
-    return own
+    return fingerprints
 
 
 def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], chosen: str) -> PayingAccount:
@@ -123,31 +128,44 @@ def account_of(accounts: Sequence[PayingAccount], found: Sequence[Statement], ch
 
     Among records with the same number, uses the one with the newest statement, or else the oldest.
     """
-    numbers = {one.id: seals.details(one.wrapped, seals.OWN, one.sealed).number for one in accounts}
-    said = next((one for one in accounts if str(one.id) == chosen), accounts[0])
-    named = (one for one in (said, *accounts) if all(is_of(its.account, numbers[one.id]) for its in found))
-    number = numbers[next(named, said).id]
-    same = {one.id: one for one in accounts if numbers[one.id] == number}
-    return same[(len(same) > 1 and known_queries.last_used(list(same))) or min(same)]
+    numbers = {
+        account.id: seals.details(account.wrapped, seals.OWN, account.sealed).number for account in accounts
+    }
+    selected = next((account for account in accounts if str(account.id) == chosen), accounts[0])
+    matching = (
+        account
+        for account in (selected, *accounts)
+        if all(is_of(statement.account, numbers[account.id]) for statement in found)
+    )
+    number = numbers[next(matching, selected).id]
+    same_number = {account.id: account for account in accounts if numbers[account.id] == number}
+    return same_number[
+        (len(same_number) > 1 and known_queries.last_used(list(same_number))) or min(same_number)
+    ]
 
 
 def is_own(account: PayingAccount, found: Sequence[Statement]) -> None:
     """Raise `Refused` if any of the statements belongs to a different account."""
-    own = seals.details(account.wrapped, seals.OWN, account.sealed)
-    for one in found:
-        theirs = seals.tail(one.account)
-        require(is_of(one.account, own.number), refusals.OTHER_ACCOUNT, tail=theirs, ours=account.tail)
+    details = seals.details(account.wrapped, seals.OWN, account.sealed)
+    for statement in found:
+        file_tail = seals.tail(statement.account)
+        require(
+            is_of(statement.account, details.number),
+            refusals.OTHER_ACCOUNT,
+            tail=file_tail,
+            ours=account.tail,
+        )
 
 
-def _columns(wrapped: bytes, line: Line, mark: bytes, number: int) -> dict[str, Any]:
+def _columns(wrapped: bytes, line: Line, fingerprint: bytes, number: int) -> dict[str, Any]:
     """Return a parsed line's `BankLine` column values, with its text encrypted and blind-indexed."""
-    words = Words(line.name, line.number, line.text, line.serial)
+    line_text = Words(line.name, line.number, line.text, line.serial)
     return {
         "number": number,
-        "mark": mark,
+        "mark": fingerprint,
         "booked_on": line.on,
         "amount": line.amount,
-        "sealed": seals.seal(wrapped, seals.LINE, words),
+        "sealed": seals.seal(wrapped, seals.LINE, line_text),
         "codes": " ".join(sorted(rules.codes_in(f"{line.text} {line.serial}"))),
         "name_index": seals.name_index(line.name) if line.name else None,
         "number_index": seals.number_index(line.number) if line.number.isdigit() else None,

@@ -26,16 +26,16 @@ def is_named(firms: Collection[int], line: BankLine, path: str) -> bool:
     """Return whether a bank line refers, by name, account or payment, to one of the contractors `firms` in or below
     an area.
     """
-    worked = working(starts_with(SubjectRow.path, path))
-    here = select(worked.c.contractor_id).where(worked.c.contractor_id.in_(firms))
-    query = select(Contractor.name, PayeeAccount.number_index).where(Contractor.id.in_(here))
+    engagements = working(starts_with(SubjectRow.path, path))
+    local_ids = select(engagements.c.contractor_id).where(engagements.c.contractor_id.in_(firms))
+    query = select(Contractor.name, PayeeAccount.number_index).where(Contractor.id.in_(local_ids))
     rows = db.session.execute(query.outerjoin(PayeeAccount, PayeeAccount.contractor_id == Contractor.id))
-    theirs = {index for name, number in rows for index in (seals.name_index(name), number) if index}
-    return bool(theirs & {line.name_index, line.number_index}) or _names_payment(firms, line)
+    indexes = {index for name, number in rows for index in (seals.name_index(name), number) if index}
+    return bool(indexes & {line.name_index, line.number_index}) or _names_payment(firms, line)
 
 
-def _names_payment(firms: Collection[int], line: BankLine) -> bool:
-    """Return whether a bank statement line cites or returns a payment to one of the contractors with ids `firms`."""
+def _names_payment(contractor_ids: Collection[int], line: BankLine) -> bool:
+    """Return whether a bank statement line cites or returns a payment to one of the contractors with ids `contractor_ids`."""
     codes = line.codes.split()
     projects = select(SubjectRow.id).where(
         SubjectRow.kind == "project", SubjectRow.code.in_([code.rpartition("-")[0] for code in codes])
@@ -44,11 +44,14 @@ def _names_payment(firms: Collection[int], line: BankLine) -> bool:
         select(PaymentRequest.id, SubjectRow.code, PaymentRequest.number)
         .join(SubjectRow, SubjectRow.id == PaymentRequest.project_id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
-        .where(Contractor.id.in_(firms))
+        .where(Contractor.id.in_(contractor_ids))
         .where(or_(PaymentRequest.project_id.in_(projects), PaymentRequest.id == (line.returned_id or 0)))
     )
     rows = db.session.execute(query)
-    return any(one == line.returned_id or payment_code(code, n) in codes for one, code, n in rows)
+    return any(
+        payment_id == line.returned_id or payment_code(code, number) in codes
+        for payment_id, code, number in rows
+    )
 
 
 def paid_back(firms: Collection[int], posting_ids: Collection[int | None]) -> bool:

@@ -49,14 +49,16 @@ def read_wording(heading: str) -> str:
     """Return the column key that a heading's words imply, brackets included; "" if there is none."""
     name = re.sub(r"[\W_]", "", fold_heading(heading[:60]))
     forms = (name, re.sub("[a-z]", "", name))
-    return next((key for form in forms for key, words in _WORDING.items() if re.fullmatch(words, form)), "")
+    return next(
+        (key for form in forms for key, pattern in _WORDING.items() if re.fullmatch(pattern, form)), ""
+    )
 
 
 def sample_transactions(rows: Sequence[Sequence[str]]) -> Cells:
     """Return the cells of those rows that have a date, by column."""
     dated = [row for row in rows if any(map(_DAY.match, row)) and sum(map(bool, row)) > 1]
     width = max(map(len, dated), default=0)
-    return {at: [row[at] if at < len(row) else "" for row in dated] for at in range(width)}
+    return {index: [row[index] if index < len(row) else "" for row in dated] for index in range(width)}
 
 
 def has_amounts(places: Collection[str]) -> bool:
@@ -66,53 +68,66 @@ def has_amounts(places: Collection[str]) -> bool:
 
 def guess_from_cells(places: Mapping[str, int], free: Collection[int], cells: Cells) -> dict[str, int]:
     """Return the further columns, among the `free` ones, that the cells identify beyond doubt."""
-    filled = {at: values for at in free if (values := [cell for cell in cells.get(at, ()) if cell])}
-    fits = {"on": [at for at, values in filled.items() if all(map(_DAY.match, values))]}
+    filled = {index: values for index in free if (values := [cell for cell in cells.get(index, ()) if cell])}
+    fits = {"on": [index for index, values in filled.items() if all(map(_DAY.match, values))]}
     if not {"out", "in"} <= places.keys():
-        fits["way"] = [at for at, values in filled.items() if all(map(_read_sign, values))]
+        fits["way"] = [index for index, values in filled.items() if all(map(_read_sign, values))]
     if places.keys().isdisjoint(("name", "other", "payee", "payer")):
         # A single firm on every line may be the account's holder.
-        fits["name"] = [at for at, values in filled.items() if len(set(filter(_FIRM.search, values))) > 1]
-    found = {key: ats[0] for key, ats in fits.items() if len(ats) == 1 and key not in places}
-    found |= {f"text:{at}": at for at, values in filled.items() if any(map(codes_in, values))}
-    known = {**places, **found}
-    if "on" in known and not (has_amounts(known) and "balance" in known):
-        proofs = list(_prove_by_balance(known, set(free) - set(found.values()), cells))
+        fits["name"] = [
+            index for index, values in filled.items() if len(set(filter(_FIRM.search, values))) > 1
+        ]
+    guessed = {key: indexes[0] for key, indexes in fits.items() if len(indexes) == 1 and key not in places}
+    guessed |= {f"text:{index}": index for index, values in filled.items() if any(map(codes_in, values))}
+    known_columns = {**places, **guessed}
+    if "on" in known_columns and not (has_amounts(known_columns) and "balance" in known_columns):
+        proofs = list(_prove_by_balance(known_columns, set(free) - set(guessed.values()), cells))
         if len(proofs) == 1:
-            found |= {key: at for key, at in proofs[0].items() if key not in places}
-    return found
+            guessed |= {key: index for key, index in proofs[0].items() if key not in places}
+    return guessed
 
 
 def _read_sign(mark: str) -> int:
     """Return -1 for a debit mark, 1 for a credit mark, else 0."""
-    return next((sign for sign, words in _WAYS.items() if words.fullmatch(mark.casefold())), 0)
+    return next((sign for sign, pattern in _WAYS.items() if pattern.fullmatch(mark.casefold())), 0)
 
 
-def _prove_by_balance(known: Mapping[str, int], free: set[int], cells: Cells) -> Iterator[dict[str, int]]:
+def _prove_by_balance(
+    known_columns: Mapping[str, int], free: set[int], cells: Cells
+) -> Iterator[dict[str, int]]:
     """Yield each assignment of money columns under which every balance follows from the one before."""
-    fixed = {key: known[key] for key in MONEY if key in known}
-    fen = {at: values for at in (*fixed.values(), *sorted(free)) if (values := _parse_fen(cells.get(at, ())))}
-    days = [[int(part) for part in re.findall(r"\d{1,14}", cell)] for cell in cells.get(known["on"], ())]
+    fixed = {key: known_columns[key] for key in MONEY if key in known_columns}
+    fen = {
+        index: values
+        for index in (*fixed.values(), *sorted(free))
+        if (values := _parse_fen(cells.get(index, ())))
+    }
+    days = [
+        [int(part) for part in re.findall(r"\d{1,14}", cell)] for cell in cells.get(known_columns["on"], ())
+    ]
     if len(days) < 2:
         return
     forwards = range(len(days))
     orders = [order for order in (forwards, forwards[::-1]) if days[order[0]] <= days[order[-1]]]
-    marks = cells.get(known.get("way", -1), [""] * len(days))
+    marks = cells.get(known_columns.get("way", -1), [""] * len(days))
     for keys in (("balance", "amount"), ("balance", "out", "in")):
-        for ats in permutations(list(fen)[:MOST_NUMERIC], len(keys)):
-            tried = dict(zip(keys, ats, strict=True))
-            if not fixed.items() <= tried.items():
+        for indexes in permutations(list(fen)[:MOST_NUMERIC], len(keys)):
+            assignment = dict(zip(keys, indexes, strict=True))
+            if not fixed.items() <= assignment.items():
                 continue
-            balance, first, last = fen[ats[0]], fen[ats[1]], fen[ats[-1]]
-            if "amount" in tried:
-                moves = [_read_sign(mark) * abs(one) or one for mark, one in zip(marks, first, strict=True)]
+            balance, first, last = fen[indexes[0]], fen[indexes[1]], fen[indexes[-1]]
+            if "amount" in assignment:
+                moves = [
+                    _read_sign(mark) * abs(amount) or amount
+                    for mark, amount in zip(marks, first, strict=True)
+                ]
             else:
                 moves = [0 if out and in_ else in_ - abs(out) for out, in_ in zip(first, last, strict=True)]
             if all(moves) and any(
-                all(balance[before] + moves[at] == balance[at] for before, at in pairwise(order))
+                all(balance[before] + moves[index] == balance[index] for before, index in pairwise(order))
                 for order in orders
             ):
-                yield tried
+                yield assignment
 
 
 def _parse_fen(cells: Sequence[str]) -> list[int]:

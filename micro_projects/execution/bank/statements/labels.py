@@ -26,7 +26,9 @@ _FOREIGN = re.compile(
 
 def find_accounts(text: str) -> list[str]:
     """Return the distinct labelled account numbers, which may be masked with asterisks."""
-    return list(dict.fromkeys(re.sub("[ -]", "", one) for one in ACCOUNT.findall(normalize("NFKC", text))))
+    return list(
+        dict.fromkeys(re.sub("[ -]", "", number) for number in ACCOUNT.findall(normalize("NFKC", text)))
+    )
 
 
 def is_yuan(currency: str) -> bool:
@@ -39,6 +41,6 @@ def find_foreign_currency(text: str) -> str:
     """Return the currency other than yuan that the text names, or ""."""
     text = re.sub("(?<=[\u4e00-\u9fff]) (?=[民元币种别])", "", normalize("NFKC", text))  # zh only
     labelled: list[str] = [
-        one for one in _CURRENCY.findall(text) if ":" not in one and one != "全部"
+        currency for currency in _CURRENCY.findall(text) if ":" not in currency and currency != "全部"
     ]  # zh only
-    return next((one for one in labelled or _FOREIGN.findall(text) if not is_yuan(one)), "")
+    return next((currency for currency in labelled or _FOREIGN.findall(text) if not is_yuan(currency)), "")

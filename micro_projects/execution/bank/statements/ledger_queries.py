@@ -82,15 +82,17 @@ def at_bank() -> ColumnElement[Money]:
         share.at == Posting.at,
         ~of_another.correlate(Posting, share),
     )
-    alone = exists().where(
+    matched_alone = exists().where(
         match.posting_id == Posting.id,
         match.undone_at.is_(None),
         line.id == match.line_id,
         line.amount == Posting.amount,
     )
-    whole = and_(Posting.act == "reclaim", Posting.voucher_id.is_(None), ~alone.correlate(Posting))
+    includes_shares = and_(
+        Posting.act == "reclaim", Posting.voucher_id.is_(None), ~matched_alone.correlate(Posting)
+    )
     with_shares = Posting.amount + shares.correlate(Posting).scalar_subquery()
-    return cast(case((whole, with_shares), else_=Posting.amount), Posting.amount.type)
+    return cast(case((includes_shares, with_shares), else_=Posting.amount), Posting.amount.type)
 
 
 @cache
@@ -181,9 +183,9 @@ def movements(path: str) -> list[Movement]:
     indexes.
     """
     rows = _outers(*_not_shown(path))
-    firms = names({row.subject_id for row in rows if row.refund_id is None})
-    others = _contributors({row.pledge_id for row in rows if row.pledge_id is not None})
-    return grouped(rows, firms, others)
+    contractor_indexes = names({row.subject_id for row in rows if row.refund_id is None})
+    contributor_indexes = _contributors({row.pledge_id for row in rows if row.pledge_id is not None})
+    return grouped(rows, contractor_indexes, contributor_indexes)
 
 
 def reversals(path: str, amounts: Collection[Money]) -> list[Movement]:
@@ -201,22 +203,25 @@ def grouped(rows: Sequence[Outer], firms: Names, others: Names) -> list[Movement
 
     `firms` and `others` give the payees' hashed names and account numbers, by project and by pledge.
     """
-    together: dict[tuple[Any, ...], list[Outer]] = {}
+    groups: dict[tuple[Any, ...], list[Outer]] = {}
     for row in rows:
         voucher = row.id if row.act == "reclaim" else row.payment_id or row.refund_id
         key = (row.cycle, row.act, row.subject_id, voucher, row.at, row.amount > Money(0))
-        together.setdefault(key, []).append(row)
-    return [_movement(group, firms, others) for group in together.values()]
+        groups.setdefault(key, []).append(row)
+    return [_movement(group, firms, others) for group in groups.values()]
 
 
-def _movement(group: Sequence[Outer], firms: Names, others: Names) -> Movement:
+def _movement(group: Sequence[Outer], contractor_indexes: Names, contributor_indexes: Names) -> Movement:
     """Build one `Movement` from postings that the bank books as a single amount."""
     first, code = group[0], ""
-    known = firms.get(first.subject_id, frozenset())
+    payee_indexes = contractor_indexes.get(first.subject_id, frozenset())
     if first.payment:
         code = rules.payment_code(first.subject, first.payment)
     elif first.pledge_id:
-        code, known = rules.refund_code(first.subject, first.number), others.get(first.pledge_id, frozenset())
+        code, payee_indexes = (
+            rules.refund_code(first.subject, first.number),
+            contributor_indexes.get(first.pledge_id, frozenset()),
+        )
     return Movement(
         f"{first.cycle}:{first.number}",
         tuple(row.id for row in group),
@@ -227,7 +232,7 @@ def _movement(group: Sequence[Outer], firms: Names, others: Names) -> Movement:
         code,
         first.payment_id,
         first.refund_id,
-        known,
+        payee_indexes,
     )
 
 
@@ -251,11 +256,11 @@ def names(project_ids: Collection[int]) -> dict[int, frozenset[bytes]]:
 @built_once
 def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
     """Build the query for (project id, contractor name, account index) for these projects."""
-    worked = working(SubjectRow.id.in_(project_ids))
+    engagements = working(SubjectRow.id.in_(project_ids))
     return (
-        select(worked.c.project_id, Contractor.name, PayeeAccount.number_index)
-        .select_from(worked)
-        .join(Contractor, Contractor.id == worked.c.contractor_id)
+        select(engagements.c.project_id, Contractor.name, PayeeAccount.number_index)
+        .select_from(engagements)
+        .join(Contractor, Contractor.id == engagements.c.contractor_id)
         .outerjoin(
             PayeeAccount,
             and_(PayeeAccount.contractor_id == Contractor.id, PayeeAccount.checked_at.is_not(None)),
@@ -265,10 +270,10 @@ def _names(project_ids: Sequence[int]) -> Select[int, str, bytes]:
 
 def _indexes(rows: Iterable[Any]) -> dict[int, frozenset[bytes]]:
     """Group (owner id, name, account index) rows into a set of blind indexes per owner."""
-    known: dict[int, set[bytes]] = {}
-    for whose, name, number in rows:
-        known.setdefault(whose, set()).update({seals.name_index(name), *([number] if number else [])})
-    return {whose: frozenset(those) for whose, those in known.items()}
+    by_owner: dict[int, set[bytes]] = {}
+    for owner_id, name, number in rows:
+        by_owner.setdefault(owner_id, set()).update({seals.name_index(name), *([number] if number else [])})
+    return {owner_id: frozenset(indexes) for owner_id, indexes in by_owner.items()}
 
 
 def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = False) -> list[Movement]:
@@ -280,25 +285,40 @@ def whole_orders(account_id: int, open_: Sequence[Movement], *, sure: bool = Fal
     entirely unpaid order.
     """
     paid = {
-        (m.payment_id, m.refund_id): m for m in open_ if (m.payment_id or m.refund_id) and m.amount < Money(0)
+        (movement.payment_id, movement.refund_id): movement
+        for movement in open_
+        if (movement.payment_id or movement.refund_id) and movement.amount < Money(0)
     }
     orders: dict[str, list[tuple[Movement | None, datetime | None]]] = {}
-    for place, number, payment, refund, left_at, went in db.session.execute(*_whole_orders(account_id)):
-        part = (paid.get((payment, refund)), None if went else left_at)
+    for place, number, payment, refund, dropped_at, was_sent in db.session.execute(
+        *_whole_orders(account_id)
+    ):
+        part = (paid.get((payment, refund)), None if was_sent else dropped_at)
         orders.setdefault(rules.order_code(place, number), []).append(part)
-    made = []
+    lump_sums = []
     for code, rows in orders.items():
-        rest, times = [m for m, at in rows if at is None], sorted({at for _, at in rows if at}, reverse=True)
+        rest, times = (
+            [movement for movement, at in rows if at is None],
+            sorted({at for _, at in rows if at}, reverse=True),
+        )
         if sure and not rest:
             continue
         times = times[-1:] if sure else times
-        for those in (rest, *([m for m, at in rows if at is None or at >= since] for since in times)):
-            known = [m for m in those if m is not None]
-            if len(known) == len(those) > 1:
-                postings = tuple(posting for m in known for posting in m.postings)
-                total, on = Money.sum(m.amount for m in known), max(m.on for m in known)
-                made.append(Movement(code, postings, "order", total, on, code=code, parts=tuple(known)))
-    return made
+        for parts in (
+            rest,
+            *([movement for movement, at in rows if at is None or at >= since] for since in times),
+        ):
+            unmatched = [movement for movement in parts if movement is not None]
+            if len(unmatched) == len(parts) > 1:
+                postings = tuple(posting for movement in unmatched for posting in movement.postings)
+                total, on = (
+                    Money.sum(movement.amount for movement in unmatched),
+                    max(movement.on for movement in unmatched),
+                )
+                lump_sums.append(
+                    Movement(code, postings, "order", total, on, code=code, parts=tuple(unmatched))
+                )
+    return lump_sums
 
 
 @built_once
@@ -309,11 +329,11 @@ def _whole_orders(account_id: int) -> Select[str, int, int | None, int | None, d
     went out).
     """
     ordered = (OrderedPayment.payment_id, OrderedPayment.refund_id, OrderedPayment.dropped_at)
-    this = aliased(PayingAccount)
-    accounts = select(PayingAccount.id).join(this, this.place_id == PayingAccount.place_id)
-    lines = select(BankLine.id).where(BankLine.account_id.in_(accounts.where(this.id == account_id)))
-    back = select(BankMatch.undone_at).where(BankMatch.line_id.in_(lines), PART_BACK)
-    came_back = OrderedPayment.refund_id.is_not(None) & OrderedPayment.dropped_at.in_(back)
+    account = aliased(PayingAccount)
+    accounts = select(PayingAccount.id).join(account, account.place_id == PayingAccount.place_id)
+    lines = select(BankLine.id).where(BankLine.account_id.in_(accounts.where(account.id == account_id)))
+    return_times = select(BankMatch.undone_at).where(BankMatch.line_id.in_(lines), PART_BACK)
+    came_back = OrderedPayment.refund_id.is_not(None) & OrderedPayment.dropped_at.in_(return_times)
     return (
         select(Place.code, PaymentOrder.number, *ordered, OrderedPayment.dropped_at.is_(None) | came_back)
         .join(OrderedPayment, OrderedPayment.order_id == PaymentOrder.id)

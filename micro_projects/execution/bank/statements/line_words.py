@@ -60,9 +60,9 @@ def fault(one: Fault) -> str:
 
 def choice(one: Movement, line: Shown) -> str:
     """Return the label for a candidate ledger movement, with a warning if the line's counterparty is not the payee."""
-    said = movement(one)
-    other = bool(one.code) and not one.parts and line.names and not line.names & one.names
-    return said + str(_("。注意：对方户名和账号都不是收款人的")) if other else said
+    label = movement(one)
+    payee_differs = bool(one.code) and not one.parts and line.names and not line.names & one.names
+    return label + str(_("。注意：对方户名和账号都不是收款人的")) if payee_differs else label
 
 
 def came_back(one: RefundOut) -> str:
@@ -103,79 +103,110 @@ def told(path: str, rows: Sequence[BankRow], *, clear: bool) -> list[Told]:
     Counterparty, memo and notes are included only if `clear`.
     """
     matches = statement_queries.matches([row.line.id for row in rows])
-    waiting = [row for row in rows if row.line.id not in matches]
-    open_ = ledger_queries.movements(path) if waiting else []
-    back = statement_queries.payment_codes([row.line.returned_id for row in waiting if row.line.returned_id])
-    out = attempt_queries.not_to_reverse(path, {key: rules.payment_code(*one) for key, one in back.items()})
-    returns = {key: _returned(*one, is_out=rules.payment_code(*one) in out) for key, one in back.items()}
+    unreconciled = [row for row in rows if row.line.id not in matches]
+    open_movements = ledger_queries.movements(path) if unreconciled else []
+    returned_payments = statement_queries.payment_codes(
+        [row.line.returned_id for row in unreconciled if row.line.returned_id]
+    )
+    resent_codes = attempt_queries.not_to_reverse(
+        path, {key: rules.payment_code(*code_parts) for key, code_parts in returned_payments.items()}
+    )
+    returns = {
+        key: _returned(*code_parts, was_resent=rules.payment_code(*code_parts) in resent_codes)
+        for key, code_parts in returned_payments.items()
+    }
     reviews = review_queries.find_latest_reviews([row.line.id for row in rows])
-    involved = {one[0].match.by_id for one in matches.values() if one[0].match.reason}
-    involved |= {person for one in reviews.values() for person in (one.by_id, one.decided_by) if person}
+    involved = {
+        line_matches[0].match.by_id for line_matches in matches.values() if line_matches[0].match.reason
+    }
+    involved |= {
+        person
+        for line_review in reviews.values()
+        for person in (line_review.by_id, line_review.decided_by)
+        if person
+    }
     names = people.names(list(involved)) if clear and involved else {}
     result = []
     for row in rows:
         matched, review = matches.get(row.line.id, []), reviews.get(row.line.id)
-        one = _told(row, matched, open_, returns, clear)
+        display = _told(row, matched, open_movements, returns, clear)
         if review and review.decided_at is None:
-            one = replace(
-                one, state=_("等第二人复核"), tone="running", what=_(rules.GROUNDS[review.ground]), url=""
+            display = replace(
+                display, state=_("等第二人复核"), tone="running", what=_(rules.GROUNDS[review.ground]), url=""
             )
         notes = _write_notes(matched, review, names) if clear else []
-        result.append(replace(one, id=row.line.id, notes=notes))
+        result.append(replace(display, id=row.line.id, notes=notes))
     return result
 
 
 def _write_notes(matched: list[Matched], review: BankReview | None, names: Mapping[int, str]) -> list[str]:
     """Return a bank line's display notes: who explained it and why, and who confirmed or rejected the explanation."""
 
-    def cite(author: int, reason: str) -> str:
+    def cite_reason(author: int, reason: str) -> str:
         """Format a reason with its author's name."""
         return str(_("%(name)s写的依据：%(reason)s", name=names.get(author, ""), reason=reason))
 
     reviewer = names.get(review.decided_by or 0, "") if review else ""
     if matched:
         match = matched[0].match
-        notes = [cite(match.by_id, match.reason)] if match.reason else []
+        notes = [cite_reason(match.by_id, match.reason)] if match.reason else []
         if review and review.match_id == match.id:
             notes.append(_("%(name)s已复核", name=reviewer))
         return notes
     if review and review.rejected_reason:
         rejection = _("%(name)s复核后退回：%(reason)s", name=reviewer, reason=review.rejected_reason)
-        return [cite(review.by_id, review.reason), rejection]
-    return [cite(review.by_id, review.reason)] if review and review.decided_at is None else []
+        return [cite_reason(review.by_id, review.reason), rejection]
+    return [cite_reason(review.by_id, review.reason)] if review and review.decided_at is None else []
 
 
 def read_text(row: BankRow) -> str:
     """Decrypt a line's counterparty, the end of their account number and the bank's text."""
-    said = seals.words(row.wrapped, row.line.sealed)
-    parts = (said.name, said.number and _("尾号%(tail)s", tail=seals.tail(said.number)), said.text)
+    line_text = seals.words(row.wrapped, row.line.sealed)
+    parts = (
+        line_text.name,
+        line_text.number and _("尾号%(tail)s", tail=seals.tail(line_text.number)),
+        line_text.text,
+    )
     return " · ".join(part for part in parts if part)
 
 
-def _returned(code: str, number: int, *, is_out: bool) -> tuple[str, str]:
+def _returned(code: str, number: int, *, was_resent: bool) -> tuple[str, str]:
     """Return (instruction for finance, URL of the reversal page) for payment `number` of project `code`, which the
     bank returned.
 
-    The URL is empty if `is_out`: the payment may have been paid again, so it cannot be reversed.
+    The URL is empty if `was_resent`: the payment may have been paid again, so it cannot be reversed.
     """
-    if is_out:
-        words = _(
+    if was_resent:
+        instruction = _(
             "%(code)s第%(n)d号请款退回过；重新列单的那一次可能已经付出，现在不能冲回", code=code, n=number
         )
-        return words, ""
-    words = _("%(code)s第%(n)d号请款已退回，请查明原因并冲回这笔付款", code=code, n=number)
-    return words, f"/projects/{code}/payments/{number}/reverse"
+        return instruction, ""
+    instruction = _("%(code)s第%(n)d号请款已退回，请查明原因并冲回这笔付款", code=code, n=number)
+    return instruction, f"/projects/{code}/payments/{number}/reverse"
 
 
 def _told(
-    row: BankRow, matched: list[Matched], open_: list[Movement], back: dict[int, tuple[str, str]], clear: bool
+    row: BankRow,
+    matched: list[Matched],
+    open_movements: list[Movement],
+    returns: dict[int, tuple[str, str]],
+    decrypt: bool,
 ) -> Told:
-    """Build the display row for one bank line, decrypting its text only if `clear`."""
+    """Build the display row for one bank line, decrypting its text only if `decrypt`."""
     line = row.line
-    state, tone, what, url = _decided(matched) if matched else _waiting(row, open_, back)
-    words = read_text(row) if clear else ""
+    state, tone, description, url = _decided(matched) if matched else _waiting(row, open_movements, returns)
+    text = read_text(row) if decrypt else ""
     return Told(
-        row.statement, line.number, line.booked_on, line.amount, words, state, tone, what, url, bool(matched)
+        row.statement,
+        line.number,
+        line.booked_on,
+        line.amount,
+        text,
+        state,
+        tone,
+        description,
+        url,
+        bool(matched),
     )
 
 
@@ -187,33 +218,35 @@ def _decided(matched: list[Matched]) -> tuple[str, str, str, str]:
     if first.match.ground:
         state = _("照规则说明") if first.match.rule_id else _("已说明")
         return state, "ended", _(rules.SAID_GROUNDS[first.match.said]), ""
-    acts = ["refund" if one.is_refund else one.act for one in matched if one.act]
-    whats = [f"{_(ACTS[act])} {one.title or ''}".strip() for act, one in zip(acts, matched, strict=True)]
+    acts = ["refund" if match.is_refund else match.act for match in matched if match.act]
+    descriptions = [
+        f"{_(ACTS[act])} {match.title or ''}".strip() for act, match in zip(acts, matched, strict=True)
+    ]
     url = url_for("funds.sources", code=first.subject) if first.is_refund and len(matched) == 1 else ""
     if first.payment and len(matched) == 1:
         url = url_for("projects.payment", code=first.subject, number=first.payment)
-    return _("已对上"), "done", _("；").join(dict.fromkeys(whats)), url
+    return _("已对上"), "done", _("；").join(dict.fromkeys(descriptions)), url
 
 
 def _waiting(
-    row: BankRow, open_: list[Movement], back: dict[int, tuple[str, str]]
+    row: BankRow, open_movements: list[Movement], returns: dict[int, tuple[str, str]]
 ) -> tuple[str, str, str, str]:
     """Return (status label, colour tone, hint, URL) for an unreconciled bank line.
 
-    `open_` are the unmatched ledger movements; `back` maps returned payments' ids to (instruction, URL).
+    `open_movements` are the unmatched ledger movements; `returns` maps returned payments' ids to (instruction, URL).
     """
     line = row.line
-    if line.returned_id in back:
-        return _("款项退回"), "action", *back[line.returned_id]
+    if line.returned_id in returns:
+        return _("款项退回"), "action", *returns[line.returned_id]
     returned = next((code for code in line.codes.split() if "-R" in code), "")
     if returned and line.amount > ZERO:
-        words = _("退给出资方的款（%(code)s）又回到账户，请您认定", code=returned)
-        return _("款项退回"), "action", words, ""
-    if rules.candidates(statement_queries.compared(line), open_):
+        hint = _("退给出资方的款（%(code)s）又回到账户，请您认定", code=returned)
+        return _("款项退回"), "action", hint, ""
+    if rules.candidates(statement_queries.compared(line), open_movements):
         return _("待核对"), "action", _("账上有金额相同的，请您认定"), ""
-    named = next((m for m in open_ if m.code in line.codes.split()), None)
-    if named is not None:
-        sums = {"ledger": Money(abs(named.amount.fen)), "bank": Money(abs(line.amount.fen))}
-        words = _("%(what)s，账上记的是%(ledger)s，银行是%(bank)s", what=movement(named), **sums)
-        return _("金额不一致"), "action", words, ""
+    cited = next((candidate for candidate in open_movements if candidate.code in line.codes.split()), None)
+    if cited is not None:
+        sums = {"ledger": Money(abs(cited.amount.fen)), "bank": Money(abs(line.amount.fen))}
+        hint = _("%(what)s，账上记的是%(ledger)s，银行是%(bank)s", what=movement(cited), **sums)
+        return _("金额不一致"), "action", hint, ""
     return _("账上没有"), "held", "", ""

@@ -48,28 +48,34 @@ def match_lines(by: Actor, place: Place, account: PayingAccount, now: datetime) 
     Matches that a person has undone are not made again.
     """
     permit(by, "bank.match", place.id, place.path)
-    accounts = [one.id for one in queries.accounts(place.id)]
-    single = ledger_queries.movements(account.path)
-    whole = [order for one in accounts for order in ledger_queries.whole_orders(one, single, sure=True)]
-    of = {movement.amount for movement in single + whole}
-    rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts, of=of)}
+    accounts = [paying.id for paying in queries.accounts(place.id)]
+    movements = ledger_queries.movements(account.path)
+    lump_sums = [
+        order
+        for account_id in accounts
+        for order in ledger_queries.whole_orders(account_id, movements, sure=True)
+    ]
+    amounts = {movement.amount for movement in movements + lump_sums}
+    rows = {row.line.id: row.line for row in statement_queries.undecided_of(accounts, of=amounts)}
     lines = [statement_queries.compared(line) for line in rows.values()]
-    sure = rules.pairs(lines, single + whole, statement_queries.told_apart(accounts))
-    _match(by, [(line.id, movement) for line, movement in sure], "", now)
-    if sure:
-        review_actions.supersede_pending(by, [line.id for line, _ in sure], now)
+    unique_matches = rules.pairs(lines, movements + lump_sums, statement_queries.told_apart(accounts))
+    _match(by, [(line.id, movement) for line, movement in unique_matches], "", now)
+    if unique_matches:
+        review_actions.supersede_pending(by, [line.id for line, _ in unique_matches], now)
         journal.write_audit_entry(
-            by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in sure]
+            by, "bank.match", None, now, place=place.id, lines=[line.id for line, _ in unique_matches]
         )
-    return len(sure) + explain_actions.explain_remembered(by, place, now)
+    return len(unique_matches) + explain_actions.explain_remembered(by, place, now)
 
 
 def open_movements(account: PayingAccount) -> list[Movement]:
     """Return the unmatched ledger movements and lump-sum orders to which a line of the account could be matched."""
-    single = ledger_queries.movements(account.path)
+    movements = ledger_queries.movements(account.path)
     # a closed account may have been registered again
-    those = queries.accounts(account.place_id) if account.closed_at else [account]
-    return single + [order for one in those for order in ledger_queries.whole_orders(one.id, single)]
+    accounts = queries.accounts(account.place_id) if account.closed_at else [account]
+    return movements + [
+        order for paying in accounts for order in ledger_queries.whole_orders(paying.id, movements)
+    ]
 
 
 def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: datetime) -> None:
@@ -77,15 +83,22 @@ def _match(by: Actor, lines: Sequence[tuple[int, Movement]], reason: str, now: d
 
     A non-empty `reason` marks them as manual.
     """
-    said = {"by_id": by.id, "by_hand": bool(reason), "reason": reason, "at": now}
+    common = {"by_id": by.id, "by_hand": bool(reason), "reason": reason, "at": now}
     rows = [
-        {"line_id": line, "posting_id": posting, **said} for line, one in lines for posting in one.postings
+        {"line_id": line, "posting_id": posting, **common}
+        for line, movement in lines
+        for posting in movement.postings
     ]
     if not rows:
         return
     db.session.execute(insert(BankMatch), rows)
-    told = statement_queries.matched_before([line for line, _ in lines]) if reason else set()
-    parts = [part for _line, one in lines for part in one.parts or (one,) if told.isdisjoint(part.postings)]
+    already_notified = statement_queries.matched_before([line for line, _ in lines]) if reason else set()
+    parts = [
+        part
+        for _line, movement in lines
+        for part in movement.parts or (movement,)
+        if already_notified.isdisjoint(part.postings)
+    ]
     payees = statement_queries.payees({part.payment_id for part in parts if part.payment_id})
     with inbox.batch_notifications():
         for part in parts:
@@ -101,16 +114,21 @@ def _confirmed_before(payment_id: int) -> int | None:
     """Return the contractor representative's id if receipt was confirmed before this payment's line was imported,
     otherwise None. Such a confirmation refers to another attempt.
     """
-    way = payment_queries.way(payment_id)
-    if way is None or way.is_reversed or way.came_back_on or not (way.received_at and way.imported_at):
+    status = payment_queries.way(payment_id)
+    if (
+        status is None
+        or status.is_reversed
+        or status.came_back_on
+        or not (status.received_at and status.imported_at)
+    ):
         return None
-    return way.firm_person if way.received_at < way.imported_at else None
+    return status.firm_person if status.received_at < status.imported_at else None
 
 
-def _tell(movement: Movement, payee: int, words: str, now: datetime) -> None:
-    """Send the contractor the notification `words` about a payment that the bank has made."""
+def _tell(movement: Movement, payee: int, msgid: str, now: datetime) -> None:
+    """Send the contractor the notification `msgid` about a payment that the bank has made."""
     code, _, number = movement.code.rpartition("-P")
-    sentence = build_message(words, title=movement.title, number=int(number), amount=-movement.amount)
+    sentence = build_message(msgid, title=movement.title, number=int(number), amount=-movement.amount)
     inbox.send_notification([payee], sentence, f"/projects/{code}/payments/{number}", now)
 
 
@@ -136,47 +154,62 @@ def settle(
     permit(by, "bank.settle", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     require(not statement_queries.matches([line.id]), refusals.DECIDED_ALREADY)
-    own = tied_firms(by.id, now)
-    require(not (own and firm_queries.is_named(own, line, account.path)), TIED_TO_FIRM)
+    tied_contractor_ids = tied_firms(by.id, now)
+    require(
+        not (tied_contractor_ids and firm_queries.is_named(tied_contractor_ids, line, account.path)),
+        TIED_TO_FIRM,
+    )
     review_actions.supersede_pending(by, [line.id], now)
     if choice in rules.GROUNDS:
         explain_actions.explain_or_propose(by, place, line, choice, reason, now)
     elif choice == EARLIER_ATTEMPT:
-        match, out = require_found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
-        _out_and_back(by, [match], out, line, reason, now)
+        match, outgoing_line = require_found(back_queries.went_out_with(line), refusals.NOT_EQUAL)
+        _out_and_back(by, [match], outgoing_line, line, reason, now)
     elif choice.startswith(RETURN_OF):
-        those = attempt_queries.may_have_come_back(place.path, line)
-        went = require_found(those.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
-        require_untied_from_payees(by.id, went.payments, now)
-        _out_and_back(by, went.matches, went.line, line, reason, now)
+        candidates = attempt_queries.may_have_come_back(place.path, line)
+        outgoing = require_found(candidates.get(choice.removeprefix(RETURN_OF)), refusals.NOT_EQUAL)
+        require_untied_from_payees(by.id, outgoing.payments, now)
+        _out_and_back(by, outgoing.matches, outgoing.line, line, reason, now)
         with inbox.batch_notifications():
-            for refund in back_queries.refunds_waiting(went.matches):
+            for refund in back_queries.refunds_waiting(outgoing.matches):
                 _tell_came_back(*refund, now)
     elif choice.startswith(CAME_BACK):
         _take_back(by, place, line, choice.removeprefix(CAME_BACK), reason, now)
     else:
-        equal = (m for m in open_movements(account) if m.key == choice and m.amount == line.amount)
+        equal = (
+            candidate
+            for candidate in open_movements(account)
+            if candidate.key == choice and candidate.amount == line.amount
+        )
         movement = require_found(next(equal, None), refusals.NOT_EQUAL)
-        require_untied_from_payees(by.id, [one.payment_id for one in movement.parts or (movement,)], now)
-        require(not (own and firm_queries.paid_back(own, movement.postings)), TIED_TO_FIRM)
+        require_untied_from_payees(by.id, [part.payment_id for part in movement.parts or (movement,)], now)
+        require(
+            not (tied_contractor_ids and firm_queries.paid_back(tied_contractor_ids, movement.postings)),
+            TIED_TO_FIRM,
+        )
         _match(by, [(line.id, movement)], reason, now)
     journal.write_audit_entry(by, "bank.settle", None, now, place=place.id, line=line.id, choice=choice)
 
 
 def _out_and_back(
-    by: Actor, matches: Sequence[BankMatch], out: BankLine, back: BankLine, reason: str, now: datetime
+    by: Actor,
+    matches: Sequence[BankMatch],
+    outgoing: BankLine,
+    incoming: BankLine,
+    reason: str,
+    now: datetime,
 ) -> None:
-    """Record that the incoming bank line `back` returns the outgoing line `out`, undoing `matches` so that their
+    """Record that the incoming bank line `incoming` returns the outgoing line `outgoing`, undoing `matches` so that their
     ledger postings await a new payment.
 
     A line that paid a whole order as one sum keeps its other matches.
     """
     for match in matches:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
-        match.sent_back = out.amount != -back.amount
+        match.sent_back = outgoing.amount != -incoming.amount
     db.session.flush()
-    for which in (back,) if statement_queries.matches([out.id]) else (out, back):
-        explain_actions.explain(by, which, "bank_error", reason, now, sent_back=True)
+    for line in (incoming,) if statement_queries.matches([outgoing.id]) else (outgoing, incoming):
+        explain_actions.explain(by, line, "bank_error", reason, now, sent_back=True)
 
 
 def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, now: datetime) -> None:
@@ -185,24 +218,24 @@ def _take_back(by: Actor, place: Place, line: BankLine, code: str, reason: str, 
     Unless it was already ordered again, the refund is released for a new payment order and the staff member who
     agreed the pledge is notified.
     """
-    back = {one.code: one for one in back_queries.refunds_out(place.path, line.amount)}
-    one = require_found(back.get(code), refusals.NOT_EQUAL)
-    _out_and_back(by, [one.match], one.line, line, reason, now)
-    if one.ordered is not None:
-        order = db.session.get_one(PaymentOrder, one.ordered.order_id)
-        if not back_queries.went_by(order, one):
+    refunds = {refund.code: refund for refund in back_queries.refunds_out(place.path, line.amount)}
+    refund = require_found(refunds.get(code), refusals.NOT_EQUAL)
+    _out_and_back(by, [refund.match], refund.line, line, reason, now)
+    if refund.ordered is not None:
+        order = db.session.get_one(PaymentOrder, refund.ordered.order_id)
+        if not back_queries.went_by(order, refund):
             return  # already ordered again and possibly in transit
         if order.state == "made":  # the bank evidently received it
             journal.apply_transition(order, rules.ORDER, "send", by=by, at=now)
-        one.ordered.dropped_at, one.ordered.unpaid = now, reason
+        refund.ordered.dropped_at, refund.ordered.unpaid = now, reason
         db.session.flush()
-    _tell_came_back(one.pledge, one.project, one.title, line.amount, now)
+    _tell_came_back(refund.pledge, refund.project, refund.title, line.amount, now)
 
 
 def _tell_came_back(pledge: Pledge, project: str, title: str, amount: Money, now: datetime) -> None:
     """Notify the staff member who agreed the pledge that its refund came back."""
-    words = build_message(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
-    inbox.send_notification([pledge.agreed_by], words, f"/projects/{project}/sources", now)
+    message = build_message(notifications.REFUND_CAME_BACK, title=title, name=pledge.name, amount=amount)
+    inbox.send_notification([pledge.agreed_by], message, f"/projects/{project}/sources", now)
 
 
 def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: datetime) -> None:
@@ -210,11 +243,17 @@ def undo_match(by: Actor, place: Place, line: BankLine, reason: str, now: dateti
     permit(by, "bank.undo_match", place.id, place.path)
     require(reason.strip(), refusals.REASON_NEEDED)
     matched = require_found(statement_queries.matches([line.id]).get(line.id), refusals.NO_SUCH)
-    said = back_queries.undone_together([one.match for one in matched])
-    require_untied_from_payees(by.id, back_queries.paid_by(said), now)
-    own = tied_firms(by.id, now)
-    require(not (own and firm_queries.paid_back(own, [one.posting_id for one in said])), TIED_TO_FIRM)
-    for match in said:
+    matches = back_queries.undone_together([item.match for item in matched])
+    require_untied_from_payees(by.id, back_queries.paid_by(matches), now)
+    tied_contractor_ids = tied_firms(by.id, now)
+    require(
+        not (
+            tied_contractor_ids
+            and firm_queries.paid_back(tied_contractor_ids, [item.posting_id for item in matches])
+        ),
+        TIED_TO_FIRM,
+    )
+    for match in matches:
         match.undone_at, match.undone_by, match.undone_reason = now, by.id, reason
     db.session.flush()
     journal.write_audit_entry(by, "bank.undo_match", None, now, place=place.id, line=line.id)

@@ -81,7 +81,7 @@ class BankRule(Base):
     __tablename__ = "bank_rule"
     __table_args__ = (
         UniqueConstraint("place_id", "number"),
-        CheckConstraint(f"ground IN ({', '.join(repr(g) for g in GROUNDS)})", name="ground"),
+        CheckConstraint(f"ground IN ({', '.join(repr(code) for code in GROUNDS)})", name="ground"),
         CheckConstraint("reason <> ''", name="reason"),
         CheckConstraint("(ended_at IS NULL) = (ended_by IS NULL)", name="ended"),
     )
@@ -117,7 +117,7 @@ class BankMatch(Base):
         ),
         Index("ix_bank_match_line_id_undone_at", "line_id", "undone_at"),
         CheckConstraint("(posting_id IS NULL) = (ground <> '')", name="what"),
-        CheckConstraint(f"ground IN ('', {', '.join(repr(g) for g in GROUNDS)})", name="ground"),
+        CheckConstraint(f"ground IN ('', {', '.join(repr(code) for code in GROUNDS)})", name="ground"),
         CheckConstraint("NOT by_hand OR reason <> ''", name="reason"),
         CheckConstraint("(undone_at IS NULL) = (undone_reason = '')", name="undone"),
     )
@@ -163,7 +163,7 @@ class BankReview(Base):
             sqlite_where=text("decided_at IS NULL"),
             postgresql_where=text("decided_at IS NULL"),
         ),
-        CheckConstraint(f"ground IN ({', '.join(repr(g) for g in GROUNDS)})", name="ground"),
+        CheckConstraint(f"ground IN ({', '.join(repr(code) for code in GROUNDS)})", name="ground"),
         CheckConstraint("reason <> ''", name="reason"),
         CheckConstraint("(decided_at IS NULL) = (decided_by IS NULL)", name="decided"),
         CheckConstraint(

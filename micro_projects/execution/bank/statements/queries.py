@@ -45,25 +45,30 @@ def payees(payment_ids: Collection[int]) -> dict[int, int]:
     earlier = exists().where(
         BankMatch.line_id == BankLine.id, BankMatch.sent_back, BankMatch.undone_at.is_(None)
     )
-    back = exists().where(BankLine.returned_id == PaymentRequest.id, ~earlier)
-    got = exists().where(PaymentReceipt.payment_id == PaymentRequest.id)
+    was_returned = exists().where(BankLine.returned_id == PaymentRequest.id, ~earlier)
+    was_received = exists().where(PaymentReceipt.payment_id == PaymentRequest.id)
     query = (
         select(PaymentRequest.id, Contractor.person_id)
         .join(Contractor, Contractor.credit_code == PaymentRequest.invoice_issuer)
-        .where(PaymentRequest.id.in_(payment_ids), PaymentRequest.state != "reversed", ~back, ~got)
+        .where(
+            PaymentRequest.id.in_(payment_ids),
+            PaymentRequest.state != "reversed",
+            ~was_returned,
+            ~was_received,
+        )
     )
     return {row[0]: row[1] for row in db.session.execute(query)}
 
 
 def known_marks(account_id: int, marks: Sequence[bytes]) -> set[bytes]:
     """Return those of the line fingerprints that the account already has, querying 500 at a time."""
-    found_: set[bytes] = set()
+    stored: set[bytes] = set()
     for start in range(0, len(marks), 500):
         query = select(BankLine.mark).where(
             BankLine.account_id == account_id, BankLine.mark.in_(marks[start : start + 500])
         )
-        found_ |= set(db.session.scalars(query))
-    return found_
+        stored |= set(db.session.scalars(query))
+    return stored
 
 
 def statements(place_id: int, before: int = 0, limit: int = 31) -> Sequence[BankStatement]:
@@ -197,10 +202,10 @@ def matches(line_ids: Sequence[int]) -> dict[int, list[Matched]]:
     """Return the active reconciliation results (ledger matches or explanations) by bank line id, omitting
     unreconciled lines.
     """
-    made: dict[int, list[Matched]] = {}
+    by_line: dict[int, list[Matched]] = {}
     for row in db.session.execute(*_matches(line_ids)) if line_ids else ():
-        made.setdefault(row[0].line_id, []).append(Matched(*row))
-    return made
+        by_line.setdefault(row[0].line_id, []).append(Matched(*row))
+    return by_line
 
 
 @built_once
@@ -211,9 +216,9 @@ def _matches(line_ids: Sequence[int]) -> Executable:
     """
     voucher = and_(PaymentRequest.id == Posting.voucher_id, Posting.act.in_((*PAID_OUT, "reverse")))
     debit = aliased(LedgerAccount)
-    what = (SubjectRow.code, Project.title, PaymentRequest.number, debit.kind == "contributed")
+    columns = (SubjectRow.code, Project.title, PaymentRequest.number, debit.kind == "contributed")
     return (
-        select(BankMatch, Posting.act, *what)
+        select(BankMatch, Posting.act, *columns)
         .outerjoin(Posting, Posting.id == BankMatch.posting_id)
         .outerjoin(debit, debit.id == Posting.debit_id)
         .outerjoin(SubjectRow, SubjectRow.id == Posting.subject_id)

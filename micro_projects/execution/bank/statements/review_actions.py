@@ -27,7 +27,7 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
     """Confirm, as the second person, these pending explanations of bank lines unrelated to projects, all or none."""
     pending = _load_for_review(by, place, review_ids, now)
     accounts.require_own_hand(by, now)
-    reviews = [one.review for one in pending]
+    reviews = [item.review for item in pending]
     matches = [
         BankMatch(
             line_id=review.line_id,
@@ -46,7 +46,12 @@ def confirm_explanations(by: Actor, place: Place, review_ids: Collection[int], n
         review.decided_by, review.decided_at, review.match_id = by.id, now, match.id
     db.session.flush()
     journal.write_audit_entry(
-        by, "bank.confirm_explanation", None, now, place=place.id, lines=[one.line_id for one in reviews]
+        by,
+        "bank.confirm_explanation",
+        None,
+        now,
+        place=place.id,
+        lines=[review.line_id for review in reviews],
     )
 
 
@@ -54,13 +59,13 @@ def reject_explanations(
     by: Actor, place: Place, review_ids: Collection[int], reason: str, now: datetime
 ) -> None:
     """Reject these pending explanations of bank lines with a reason, returning the lines to finance."""
-    reviews = [one.review for one in _load_for_review(by, place, review_ids, now)]
+    reviews = [item.review for item in _load_for_review(by, place, review_ids, now)]
     require(reason.strip(), refusals.REJECTION_NEEDS_REASON)
     for review in reviews:
         review.decided_by, review.decided_at, review.rejected_reason = by.id, now, reason
     db.session.flush()
     journal.write_audit_entry(
-        by, "bank.reject_explanation", None, now, place=place.id, lines=[one.line_id for one in reviews]
+        by, "bank.reject_explanation", None, now, place=place.id, lines=[review.line_id for review in reviews]
     )
 
 
@@ -74,10 +79,11 @@ def _load_for_review(by: Actor, place: Place, review_ids: Collection[int], now: 
     require(review_ids, refusals.NO_LINES_TO_REVIEW)
     pending = review_queries.list_pending(place.id, BankReview.id.in_(review_ids))
     require(len(pending) == len(set(review_ids)), refusals.REVIEW_CLOSED)
-    require(all(one.review.by_id != by.id for one in pending), refusals.OWN_EXPLANATION)
-    if firms := tied_firms(by.id, now):
+    require(all(item.review.by_id != by.id for item in pending), refusals.OWN_EXPLANATION)
+    if contractor_ids := tied_firms(by.id, now):
         require(
-            not any(firm_queries.is_named(firms, one.row.line, place.path) for one in pending), TIED_TO_FIRM
+            not any(firm_queries.is_named(contractor_ids, item.row.line, place.path) for item in pending),
+            TIED_TO_FIRM,
         )
     return pending
 

@@ -142,14 +142,14 @@ def count_pending(by: Actor) -> list[ToReview]:
 
     District staff review only the district's own account.
     """
-    theirs = in_or_below(Place.path, by.paths("finance", "officer")) | Place.path.in_(by.paths("district"))
+    in_area = in_or_below(Place.path, by.paths("finance", "officer")) | Place.path.in_(by.paths("district"))
     query = (
         select(Place.name, Place.code, func.count(), func.count().filter(BankReview.by_id != by.id))
         .select_from(BankReview)
         .join(BankLine, BankLine.id == BankReview.line_id)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
-        .where(BankReview.decided_at.is_(None), theirs)
+        .where(BankReview.decided_at.is_(None), in_area)
         .group_by(Place.name, Place.code)
         .order_by(Place.code)
     )

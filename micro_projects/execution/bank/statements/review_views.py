@@ -32,66 +32,66 @@ from micro_projects.web.transactions import begin_write
 @allow("bank.review")
 def review_explanations(place: str) -> Any:
     """Show or process the form for confirming or rejecting other people's explanations of bank lines."""
-    here, form = get_permitted_place(place, "bank.review"), ReviewExplanations()
+    area, form = get_permitted_place(place, "bank.review"), ReviewExplanations()
 
-    def decide(now: datetime) -> None:
+    def decide_reviews(now: datetime) -> None:
         """Confirm or reject the selected explanations of bank lines, according to the button clicked."""
         if "reject" in request.form:
             review_actions.reject_explanations(
-                get_actor(), here, _read_ids("reviews"), form.reason.data or "", now
+                get_actor(), area, _read_ids("reviews"), form.reason.data or "", now
             )
         else:
-            review_actions.confirm_explanations(get_actor(), here, _read_ids("reviews"), now)
+            review_actions.confirm_explanations(get_actor(), area, _read_ids("reviews"), now)
 
-    def render(refused: Refused | None) -> str:
+    def render_page(refused: Refused | None) -> str:
         """Render the form for reviewing other people's explanations of bank lines, with any error."""
-        pending = review_queries.list_pending(here.id, BankReview.by_id != get_actor().id)
-        names = people.names([one.review.by_id for one in pending])
+        pending = review_queries.list_pending(area.id, BankReview.by_id != get_actor().id)
+        names = people.names([item.review.by_id for item in pending])
         form.reviews.choices = [
-            SelectChoice(str(one.review.id), _describe(one, names.get(one.review.by_id, "")))
-            for one in pending
+            SelectChoice(str(item.review.id), _describe(item, names.get(item.review.by_id, "")))
+            for item in pending
         ]
         if request.method != "POST":
-            form.reviews.data = [str(one.review.id) for one in pending]
+            form.reviews.data = [str(item.review.id) for item in pending]
         return render_template(
             "execution/bank/statements/review.html",
-            place=here,
+            place=area,
             form=form,
             limit=review_queries.get_limit(),
             is_full=len(pending) == rules.MOST_TOGETHER,
             extra=format_refusal_lines(refused),
         )
 
-    return handle_form(form, decide, render, url_for("bank.review_explanations", place=place))
+    return handle_form(form, decide_reviews, render_page, url_for("bank.review_explanations", place=place))
 
 
 def _read_ids(field: str) -> list[int]:
     """Return the valid integer ids submitted in a form field, up to `rules.MOST_TOGETHER`."""
     ids = request.form.getlist(field, type=int)[: rules.MOST_TOGETHER]
-    return [one for one in ids if 0 < one < 2**31]
+    return [key for key in ids if 0 < key < 2**31]
 
 
-def _describe(one: Pending, author: str) -> str:
+def _describe(pending: Pending, author: str) -> str:
     """Return the checkbox label for a pending explanation: the bank line, its author and the reason."""
-    line = one.row.line
+    line = pending.row.line
     facts = {
         "day": day(line.booked_on),
         "sum": money(Money(abs(line.amount.fen))),
-        "words": line_words.read_text(one.row),
+        "words": line_words.read_text(pending.row),
     }
-    moved = (
+    line_label = (
         _("%(day)s付出%(sum)s %(words)s", **facts)
         if line.amount < ZERO
         else _("%(day)s收到%(sum)s %(words)s", **facts)
     )
-    ground = _(rules.GROUNDS[one.review.ground])
+    ground = _(rules.GROUNDS[pending.review.ground])
     return str(
         _(
             "%(line)s。%(name)s说明为“%(ground)s”，依据：%(reason)s",
-            line=moved,
+            line=line_label,
             name=author,
             ground=ground,
-            reason=one.review.reason,
+            reason=pending.review.reason,
         )
     )
 
@@ -100,14 +100,14 @@ def _describe(one: Pending, author: str) -> str:
 @allow("bank.look")
 def explained_lines(place: str) -> Any:
     """List the bank lines explained as not project money, optionally filtered by ``month``."""
-    here, month = get_permitted_place(place, "bank.look"), request.args.get("month", type=_parse_month)
-    rows = page(review_queries.list_explained(here.id, month, after_id(), SIZE + 1), lambda row: row.line.id)
-    may_settle = may(get_actor(), "bank.settle", here.id, here.path)
+    area, month = get_permitted_place(place, "bank.look"), request.args.get("month", type=_parse_month)
+    rows = page(review_queries.list_explained(area.id, month, after_id(), SIZE + 1), lambda row: row.line.id)
+    may_settle = may(get_actor(), "bank.settle", area.id, area.path)
     return render_template(
         "execution/bank/statements/explained.html",
-        place=here,
+        place=area,
         month=month,
-        rows=line_words.told(here.path, rows.rows, clear=may_settle),
+        rows=line_words.told(area.path, rows.rows, clear=may_settle),
         next_key=rows.next_key,
         may_settle=may_settle,
     )
@@ -125,11 +125,11 @@ def _parse_month(text: str) -> date:
 @allow("bank.read_lines")
 def read_lines(place: str) -> Any:
     """Show an auditor the payee, bank text and reason of lines, in this response only."""
-    here = get_permitted_place(place, "bank.read_lines")
+    area = get_permitted_place(place, "bank.read_lines")
     with begin_write() as now:
-        rows = review_actions.read_lines(get_actor(), here, _read_ids("lines"), now)
+        rows = review_actions.read_lines(get_actor(), area, _read_ids("lines"), now)
     return render_template(
         "execution/bank/statements/details.html",
-        place=here,
-        rows=line_words.told(here.path, rows, clear=True),
+        place=area,
+        rows=line_words.told(area.path, rows, clear=True),
     )

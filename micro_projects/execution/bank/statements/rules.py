@@ -87,10 +87,10 @@ def is_of(given: str, number: str) -> bool:
     """Return whether the account number `given` in a file, which may be masked or empty, is consistent with
     `number`.
     """
-    shown = re.split(r"[*xX•]+", digits(given))
-    if len(shown) == 1:
-        return shown[0] in ("", number)
-    return number.startswith(shown[0]) and number.endswith(shown[-1])
+    visible_parts = re.split(r"[*xX•]+", digits(given))
+    if len(visible_parts) == 1:
+        return visible_parts[0] in ("", number)
+    return number.startswith(visible_parts[0]) and number.endswith(visible_parts[-1])
 
 
 def marks(lines: Sequence[Line]) -> list[str]:
@@ -99,23 +99,23 @@ def marks(lines: Sequence[Line]) -> list[str]:
     Uses date, amount and the bank's serial number or, without one, all other fields. Identical lines are numbered
     in order.
     """
-    seen: dict[str, int] = {}
-    found = []
+    occurrences: dict[str, int] = {}
+    fingerprints = []
     for line in lines:
-        known = [line.on.isoformat(), str(line.amount.fen)]
+        fields = [line.on.isoformat(), str(line.amount.fen)]
         if line.serial:
-            known.append(line.serial)
+            fields.append(line.serial)
         else:
-            known += [
+            fields += [
                 line.balance.plain() if line.balance else "",
                 plain_name(line.name),
                 digits(line.number),
             ]
-            known.append(plain_name(line.text))
-        key = "|".join(known)
-        seen[key] = seen.get(key, 0) + 1
-        found.append(f"{key}|{seen[key]}")
-    return found
+            fields.append(plain_name(line.text))
+        key = "|".join(fields)
+        occurrences[key] = occurrences.get(key, 0) + 1
+        fingerprints.append(f"{key}|{occurrences[key]}")
+    return fingerprints
 
 
 def former_marks(of: Statement) -> list[list[str]]:
@@ -129,7 +129,7 @@ def former_marks(of: Statement) -> list[list[str]]:
     others = [(nameless, ""), (nameless, of.account), (of.lines, "")]
     return [
         marks(nameless),
-        *(marks([replace(one, number=said) for one in lines]) for lines, said in others),
+        *(marks([replace(line, number=number) for line in lines]) for lines, number in others),
         *plain,
     ]
 
@@ -159,12 +159,12 @@ def gap_after(statements: Sequence[Covered], since: date = date.min) -> date | N
     """
     opened: dict[date, set[Money]] = {}
     closed: dict[date, set[Money]] = {}
-    for one in statements:
-        opened.setdefault(one.since, set()).add(one.opening)
-        closed.setdefault(one.until, set()).add(one.closing)
+    for period in statements:
+        opened.setdefault(period.since, set()).add(period.opening)
+        closed.setdefault(period.until, set()).add(period.closing)
     last: date | None = None
-    for one in sorted(statements, key=lambda s: s.since):
-        if last and one.since > last and one.since >= since and not opened[one.since] & closed[last]:
+    for period in sorted(statements, key=lambda period: period.since):
+        if last and period.since > last and period.since >= since and not opened[period.since] & closed[last]:
             return last
-        last = max(last or one.until, one.until)
+        last = max(last or period.until, period.until)
     return None

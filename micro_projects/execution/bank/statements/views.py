@@ -57,44 +57,49 @@ def _accounts(place: Place) -> Sequence[PayingAccount]:
 @allow("bank.import_statement")
 def new_statement(place: str) -> Any:
     """Show the upload form; on POST, list invalid rows, preview the statement (`look`), or import and match it."""
-    here, form = get_permitted_place(place, "bank.import_statement"), Upload()
-    accounts = _accounts(here)
+    area, form = get_permitted_place(place, "bank.import_statement"), Upload()
+    accounts = _accounts(area)
     account = accounts[0]
     form.account.choices = [
         SelectChoice(
-            str(one.id), _("尾号%(tail)s", tail=one.tail) + (_("（已停用）") if one.closed_at else "")
+            str(paying.id),
+            _("尾号%(tail)s", tail=paying.tail) + (_("（已停用）") if paying.closed_at else ""),
         )
-        for one in accounts
+        for paying in accounts
     ]
     if request.method != "POST":
-        return _upload_page(here, account, form)
+        return _upload_page(area, account, form)
     if ("token" not in request.form and not form.validate()) or not all(
-        one.validate(form) for one in (form.opening, form.closing)
+        field.validate(form) for field in (form.opening, form.closing)
     ):
-        return _upload_page(here, account, form), 422
-    data, token = pending_files.read_upload(form.file, f"bank:{here.code}")
-    said = read_column_choices(STATEMENT)
+        return _upload_page(area, account, form), 422
+    data, token = pending_files.read_upload(form.file, f"bank:{area.code}")
+    column_choices = read_column_choices(STATEMENT)
     try:
         today = now().astimezone(ZONE).date()
-        read = statement_file.read(data, today, form.opening.data, form.closing.data, said)
-        if read.faults:
-            faults = format_faults(read.faults, next((one.sheet for one in read.layouts if one.kind), ""))
+        parsed = statement_file.read(data, today, form.opening.data, form.closing.data, column_choices)
+        if parsed.faults:
+            faults = format_faults(
+                parsed.faults, next((layout.sheet for layout in parsed.layouts if layout.kind), "")
+            )
             return _upload_page(
-                here, account, form, faults, build_column_questions(STATEMENT, read, said), token
+                area, account, form, faults, build_column_questions(STATEMENT, parsed, column_choices), token
             ), 422
-        account = statement_file.account_of(accounts, read.statements, form.account.data or "")
+        account = statement_file.account_of(accounts, parsed.statements, form.account.data or "")
         if request.form.get("look"):
-            statement_file.is_own(account, read.statements)
-            return _look(here, account, form, read, token, build_column_questions(STATEMENT, read, said))
-        ready = statement_file.ready(account, data, read.statements)
+            statement_file.is_own(account, parsed.statements)
+            return _look(
+                area, account, form, parsed, token, build_column_questions(STATEMENT, parsed, column_choices)
+            )
+        prepared = statement_file.ready(account, data, parsed.statements)
         with begin_write() as at:
-            number = statement_actions.import_statement(get_actor(), here, account, ready, at).number
+            number = statement_actions.import_statement(get_actor(), area, account, prepared, at).number
     except Refused as refused:
         form.file.errors = format_refusal_lines(refused)
-        ask = build_column_questions(STATEMENT, refused, said)
-        return _upload_page(here, account, form, (), ask, token), refused.refusal.status
+        questions = build_column_questions(STATEMENT, refused, column_choices)
+        return _upload_page(area, account, form, (), questions, token), refused.refusal.status
     pending_files.drop(token)
-    remember_choices(STATEMENT, said)
+    remember_choices(STATEMENT, column_choices)
     return redirect(url_for("bank.statement", place=place, number=number), 303)
 
 
@@ -103,38 +108,45 @@ def new_statement(place: str) -> Any:
 def statement_sample(place: str) -> Response:
     """Send a blank CSV statement template."""
     get_permitted_place(place, "bank.import_statement")
-    answer = Response("\ufeff" + SAMPLE, mimetype="text/csv")
-    save_as(answer, "statement.csv")
-    return answer
+    response = Response("\ufeff" + SAMPLE, mimetype="text/csv")
+    save_as(response, "statement.csv")
+    return response
 
 
 def _look(
-    place: Place, account: PayingAccount, form: Upload, read: Read, token: str, asked: ColumnQuestions | None
+    place: Place,
+    account: PayingAccount,
+    form: Upload,
+    parsed: Read,
+    token: str,
+    questions: ColumnQuestions | None,
 ) -> str:
     """Render the preview of a parsed statement: first lines, totals and how many lines were already imported."""
-    lines = [line for one in read.statements for line in one.lines]
+    lines = [line for parsed_statement in parsed.statements for line in parsed_statement.lines]
     return render_template(
         "execution/bank/statements/look.html",
         place=place,
         paying=account,
         form=form,
         token=token,
-        asked=asked,
+        asked=questions,
         balances=_balances(form),
-        statements=read.statements,
+        statements=parsed.statements,
         first=lines[:FIRST],
         count=len(lines),
-        known=statement_file.known(account, read.statements),
+        known=statement_file.known(account, parsed.statements),
         came=Money.sum(line.amount for line in lines if line.amount > ZERO),
         went=-Money.sum(line.amount for line in lines if line.amount < ZERO),
-        notes=[note(one) for one in read.notes],
+        notes=[note(warning) for warning in parsed.notes],
     )
 
 
 def _balances(form: Upload) -> list[tuple[str, str]]:
     """Return the typed balances and chosen account as (field name, value) pairs for resubmission."""
-    typed = [(one.name, one.data.plain()) for one in (form.opening, form.closing) if one.data is not None]
-    return [*typed, (form.account.name, form.account.data)] if form.account.data else typed
+    fields = [
+        (field.name, field.data.plain()) for field in (form.opening, form.closing) if field.data is not None
+    ]
+    return [*fields, (form.account.name, form.account.data)] if form.account.data else fields
 
 
 def _upload_page(
@@ -142,7 +154,7 @@ def _upload_page(
     account: PayingAccount,
     form: Upload,
     faults: Sequence[str] = (),
-    asked: ColumnQuestions | None = None,
+    questions: ColumnQuestions | None = None,
     token: str = "",
 ) -> str:
     """Render the statement upload page with any row errors and column-mapping questions."""
@@ -153,7 +165,7 @@ def _upload_page(
         form=form,
         faults=faults[:MOST_FAULTS],
         count=len(faults),
-        asked=asked,
+        asked=questions,
         balances=_balances(form),
         token=token,
     )
@@ -163,39 +175,41 @@ def _upload_page(
 @allow("bank.look")
 def statement(place: str, number: int) -> Any:
     """Show a page of a statement's lines with their reconciliation status."""
-    here = get_permitted_place(place, "bank.look")
-    one = statement_queries.statement(here.id, number)
-    rows = page(statement_queries.lines_of(one.id, after_id(), SIZE + 1), lambda row: row.line.number)
+    area = get_permitted_place(place, "bank.look")
+    bank_statement = statement_queries.statement(area.id, number)
+    rows = page(
+        statement_queries.lines_of(bank_statement.id, after_id(), SIZE + 1), lambda row: row.line.number
+    )
     return render_template(
         "execution/bank/statements/statement.html",
-        place=here,
-        statement=one,
-        rows=_told(here, rows.rows),
+        place=area,
+        statement=bank_statement,
+        rows=_told(area, rows.rows),
         next_key=rows.next_key,
-        may_settle=may(get_actor(), "bank.settle", here.id, here.path),
+        may_settle=may(get_actor(), "bank.settle", area.id, area.path),
     )
 
 
 def _told(place: Place, rows: Sequence[statement_queries.BankRow]) -> list[line_words.Told]:
     """Prepare bank lines for display, decrypting their text only if the current user may reconcile them."""
-    clear = may(get_actor(), "bank.settle", place.id, place.path)
-    return line_words.told(place.path, rows, clear=clear)
+    decrypt = may(get_actor(), "bank.settle", place.id, place.path)
+    return line_words.told(place.path, rows, clear=decrypt)
 
 
 @bp.get("/c/<place>/bank/lines")
 @allow("bank.look")
 def undecided(place: str) -> Any:
     """List the area's unreconciled bank lines."""
-    here = get_permitted_place(place, "bank.look")
-    accounts = [one.id for one in _accounts(here)]
+    area = get_permitted_place(place, "bank.look")
+    accounts = [account.id for account in _accounts(area)]
     rows = page(statement_queries.undecided_of(accounts, after_id(), SIZE + 1), lambda row: row.line.id)
     return render_template(
         "execution/bank/statements/undecided.html",
-        place=here,
-        rows=_told(here, rows.rows),
+        place=area,
+        rows=_told(area, rows.rows),
         next_key=rows.next_key,
         matched=request.args.get("matched", type=int),
-        may_settle=may(get_actor(), "bank.settle", here.id, here.path),
+        may_settle=may(get_actor(), "bank.settle", area.id, area.path),
     )
 
 
@@ -203,9 +217,9 @@ def undecided(place: str) -> Any:
 @allow("bank.match")
 def match(place: str) -> Any:
     """Run automatic matching again and redirect to the unreconciled lines."""
-    here = get_permitted_place(place, "bank.match")
+    area = get_permitted_place(place, "bank.match")
     with begin_write() as at:
-        matched = match_actions.match_lines(get_actor(), here, _accounts(here)[0], at)
+        matched = match_actions.match_lines(get_actor(), area, _accounts(area)[0], at)
     return redirect(url_for("bank.undecided", place=place, matched=matched), 303)
 
 
@@ -213,67 +227,71 @@ def match(place: str) -> Any:
 @allow("bank.settle")
 def settle(place: str, number: int, line: int) -> Any:
     """Show or process the form for matching or explaining one bank line."""
-    here, form = get_permitted_place(place, "bank.settle"), Settle()
-    row = statement_queries.line(here.id, number, line)
-    account = next(one for one in _accounts(here) if one.id == row.line.account_id)
-    compared = statement_queries.compared(row.line)
-    likely = rules.candidates(compared, match_actions.open_movements(account))
-    form.what.choices = [SelectChoice(m.key, line_words.choice(m, compared)) for m in likely[:10]]
-    if went := back_queries.went_out_with(row.line):
+    area, form = get_permitted_place(place, "bank.settle"), Settle()
+    row = statement_queries.line(area.id, number, line)
+    account = next(paying for paying in _accounts(area) if paying.id == row.line.account_id)
+    matchable = statement_queries.compared(row.line)
+    candidates = rules.candidates(matchable, match_actions.open_movements(account))
+    form.what.choices = [
+        SelectChoice(movement.key, line_words.choice(movement, matchable)) for movement in candidates[:10]
+    ]
+    if earlier := back_queries.went_out_with(row.line):
         form.what.choices += [
-            SelectChoice(match_actions.EARLIER_ATTEMPT, line_words.earlier_attempt(went[1]))
+            SelectChoice(match_actions.EARLIER_ATTEMPT, line_words.earlier_attempt(earlier[1]))
         ]
     if row.line.amount > ZERO:
         form.what.choices += [
-            SelectChoice(f"{match_actions.RETURN_OF}{code}", line_words.return_of(code, one.line))
-            for code, one in attempt_queries.may_have_come_back(here.path, row.line).items()
+            SelectChoice(f"{match_actions.RETURN_OF}{code}", line_words.return_of(code, outgoing.line))
+            for code, outgoing in attempt_queries.may_have_come_back(area.path, row.line).items()
         ]
         form.what.choices += [
-            SelectChoice(f"{match_actions.CAME_BACK}{one.code}", line_words.came_back(one))
-            for one in back_queries.refunds_out(here.path, row.line.amount)
+            SelectChoice(f"{match_actions.CAME_BACK}{refund.code}", line_words.came_back(refund))
+            for refund in back_queries.refunds_out(area.path, row.line.amount)
         ]
-    form.what.choices += [SelectChoice(ground, _(words)) for ground, words in rules.GROUNDS.items()]
+    form.what.choices += [SelectChoice(ground, _(label)) for ground, label in rules.GROUNDS.items()]
     return handle_bank_form(
         "execution/bank/statements/line.html",
         form,
         lambda at: match_actions.settle(
-            get_actor(), here, account, row.line, form.what.data, form.reason.data or "", at
+            get_actor(), area, account, row.line, form.what.data, form.reason.data or "", at
         ),
         lambda: url_for("bank.undecided", place=place),
-        place=here,
-        told=_told(here, [row])[0],
+        place=area,
+        told=_told(area, [row])[0],
         limit=review_queries.get_limit(),
     )
 
 
 def _taken_for(line_id: int) -> int:
     """Return the id of the line's newest active match, or 0, for use as an optimistic-locking version."""
-    return max((one.match.id for one in statement_queries.matches([line_id]).get(line_id, ())), default=0)
+    return max(
+        (details.match.id for details in statement_queries.matches([line_id]).get(line_id, ())), default=0
+    )
 
 
 @bp.route("/c/<place>/bank/statements/<int:number>/<int:line>/undo", methods=["GET", "POST"])
 @allow("bank.undo_match")
 def undo_match(place: str, number: int, line: int) -> Any:
     """Show or process the form for undoing a bank line's match or explanation."""
-    here, form = get_permitted_place(place, "bank.undo_match"), Reason()
-    row = statement_queries.line(here.id, number, line)
-    back = url_for("bank.statement", place=place, number=number)
+    area, form = get_permitted_place(place, "bank.undo_match"), Reason()
+    row = statement_queries.line(area.id, number, line)
+    back_url = url_for("bank.statement", place=place, number=number)
     record_version(_taken_for(row.line.id))
 
-    def do(at: datetime) -> None:
+    def undo(at: datetime) -> None:
         """Undo the bank line's reconciliation, unless it has changed since the form was shown."""
-        if matched := _taken_for(row.line.id):
-            require_unchanged(matched)
-        match_actions.undo_match(get_actor(), here, row.line, form.reason.data or "", at)
+        if version := _taken_for(row.line.id):
+            require_unchanged(version)
+        match_actions.undo_match(get_actor(), area, row.line, form.reason.data or "", at)
 
     return handle_bank_form(
         "execution/bank/reason.html",
         form,
-        do,
-        lambda: back,
+        undo,
+        lambda: back_url,
         title=_("撤销核对"),
         lede=_("撤销后，这笔流水重新等人核对。"),
         label=_("撤销"),
-        back=back,
-        above=(_("%(place)s的银行账户", place=get_place_name(here)), url_for("bank.overview", place=place)),
+        back=back_url,
+        above=(_("%(place)s的银行账户", place=get_place_name(area)), url_for("bank.overview", place=place)),
     )

@@ -73,55 +73,59 @@ def read(data: bytes) -> Read:
     namespace, root = parse(data)
     require("camt.052" not in namespace, INTRADAY)
     require(namespace.removeprefix(NAMESPACE) in VERSIONS, NOT_CAMT)
-    found, faults, zero = [], [], []
+    statements, faults, zero_lines = [], [], []
     for statement in root.all("BkToCstmrStmt/Stmt"):
         lines: list[Line] = []
         for entry in statement.all("Ntry"):
             try:
                 lines += _lines(entry)
-            except _Wrong as wrong:
-                faults.append(wrong.fault)
-        zero += [str(line.line) for line in lines if not line.amount]
+            except _Wrong as error:
+                faults.append(error.fault)
+        zero_lines += [str(line.line) for line in lines if not line.amount]
         try:
-            found.append(_statement(statement, [line for line in lines if line.amount]))
-        except _Wrong as wrong:
-            faults.append(wrong.fault)
+            statements.append(_statement(statement, [line for line in lines if line.amount]))
+        except _Wrong as error:
+            faults.append(error.fault)
     if faults:
         return Read(faults=tuple(sorted(faults, key=lambda fault: fault.line)))
-    require(found, NOT_CAMT)
-    for one in found:
-        require(re.search("[0-9]{4}", one.account), NO_ACCOUNT)
-        add_up(one)
-    notes = (Note(ZERO_LINES, {"rows": "、".join(zero)}),) if zero else ()
-    return Read(tuple(sorted(found, key=lambda one: (one.since, one.until))), notes=notes)
+    require(statements, NOT_CAMT)
+    for parsed in statements:
+        require(re.search("[0-9]{4}", parsed.account), NO_ACCOUNT)
+        add_up(parsed)
+    notes = (Note(ZERO_LINES, {"rows": "、".join(zero_lines)}),) if zero_lines else ()
+    return Read(tuple(sorted(statements, key=lambda parsed: (parsed.since, parsed.until))), notes=notes)
 
 
-def _statement(of: Element, lines: list[Line]) -> Statement:
+def _statement(element: Element, lines: list[Line]) -> Statement:
     """Build a `Statement` from a ``Stmt`` element and its parsed lines.
 
     Raises `_Wrong` if a balance is missing or invalid.
     """
-    opening, closing = _balances(list(of.all("Bal")))
+    opening, closing = _balances(list(element.all("Bal")))
     if opening is None or closing is None:
-        raise _Wrong(of, NO_BALANCE if opening is closing else NO_OPENING if opening is None else NO_CLOSING)
+        raise _Wrong(
+            element, NO_BALANCE if opening is closing else NO_OPENING if opening is None else NO_CLOSING
+        )
     days = [line.on for line in lines]
     ends = _day(closing, "Dt/Dt", "Dt/DtTm")
-    unsaid = re.match(r"$|[01]\d{3}-", of.said("FrToDt/FrDtTm"))  # dates before 2000 are placeholders
-    since = ends if unsaid else _day(of, "FrToDt/FrDtTm")
+    lacks_start = re.match(
+        r"$|[01]\d{3}-", element.said("FrToDt/FrDtTm")
+    )  # dates before 2000 are placeholders
+    since = ends if lacks_start else _day(element, "FrToDt/FrDtTm")
     return Statement(
         tuple(sorted(lines, key=lambda line: line.on)),
         _amount(opening),
         _amount(closing),
         min([*days, ends, since]),
         max([*days, ends]),
-        digits(of.said("Acct/Id/Othr/Id", "Acct/Id/IBAN")),
+        digits(element.said("Acct/Id/Othr/Id", "Acct/Id/IBAN")),
     )
 
 
-def _balances(given: list[Element]) -> tuple[Element | None, Element | None]:
+def _balances(balances: list[Element]) -> tuple[Element | None, Element | None]:
     """Return the (opening, closing) balance elements, falling back to interim balances; None where missing."""
-    by_kind = {balance.said("Tp/CdOrPrtry/Cd"): balance for balance in reversed(given)}
-    interim = [balance for balance in given if balance.said("Tp/CdOrPrtry/Cd") == "ITBD"]
+    by_kind = {balance.said("Tp/CdOrPrtry/Cd"): balance for balance in reversed(balances)}
+    interim = [balance for balance in balances if balance.said("Tp/CdOrPrtry/Cd") == "ITBD"]
     opening = by_kind.get("OPBD", by_kind.get("PRCD"))
     closing = by_kind.get("CLBD")
     if opening is None and interim:
@@ -129,37 +133,39 @@ def _balances(given: list[Element]) -> tuple[Element | None, Element | None]:
     return opening, closing or (interim[-1] if interim else None)
 
 
-def _amount(of: Element, default: Element | None = None) -> Money:
+def _amount(element: Element, default: Element | None = None) -> Money:
     """Return a camt.053 bank statement element's signed amount (positive is incoming), taking the direction from
     `default` if it has none.
 
     Raises `_Wrong` unless it is CNY in whole fen.
     """
-    said = next(iter([*of.all("Amt"), *of.all("AmtDtls/TxAmt/Amt")]), None)
-    if said is None:
-        raise _Wrong(of, BAD_AMOUNT)
+    amount_element = next(iter([*element.all("Amt"), *element.all("AmtDtls/TxAmt/Amt")]), None)
+    if amount_element is None:
+        raise _Wrong(element, BAD_AMOUNT)
     try:
-        fen = Decimal(said.text) * 100
-        whole = int(fen) if 0 <= fen < _MOST_FEN else -1
-    except (ArithmeticError, ValueError) as wrong:
-        raise _Wrong(said, BAD_AMOUNT, said.text) from wrong
-    if whole != fen or said.attributes.get("Ccy") != "CNY":
-        raise _Wrong(said, BAD_AMOUNT, f"{said.attributes.get('Ccy', '')} {said.text}")
-    way = of.said("CdtDbtInd") or (default.said("CdtDbtInd") if default else "")
-    if way not in ("CRDT", "DBIT"):
-        raise _Wrong(of, BAD_AMOUNT, f"{way} {said.text}")
-    return Money(whole if way == "CRDT" else -whole)
+        fen = Decimal(amount_element.text) * 100
+        whole_fen = int(fen) if 0 <= fen < _MOST_FEN else -1
+    except (ArithmeticError, ValueError) as error:
+        raise _Wrong(amount_element, BAD_AMOUNT, amount_element.text) from error
+    if whole_fen != fen or amount_element.attributes.get("Ccy") != "CNY":
+        raise _Wrong(
+            amount_element, BAD_AMOUNT, f"{amount_element.attributes.get('Ccy', '')} {amount_element.text}"
+        )
+    direction = element.said("CdtDbtInd") or (default.said("CdtDbtInd") if default else "")
+    if direction not in ("CRDT", "DBIT"):
+        raise _Wrong(element, BAD_AMOUNT, f"{direction} {amount_element.text}")
+    return Money(whole_fen if direction == "CRDT" else -whole_fen)
 
 
-def _day(of: Element, *paths: str) -> date:
+def _day(element: Element, *paths: str) -> date:
     """Parse the first date found at one of `paths`. Raises `_Wrong` if it is missing, invalid or a placeholder."""
-    typed = of.said(*paths)
+    raw = element.said(*paths)
     try:
-        day = date.fromisoformat(typed[:10])
-    except ValueError as wrong:
-        raise _Wrong(of, BAD_DATE, typed) from wrong
+        day = date.fromisoformat(raw[:10])
+    except ValueError as error:
+        raise _Wrong(element, BAD_DATE, raw) from error
     if not 2000 <= day.year < 2200:  # a placeholder for "no date"
-        raise _Wrong(of, BAD_DATE, typed)
+        raise _Wrong(element, BAD_DATE, raw)
     return day
 
 
@@ -169,37 +175,43 @@ def _lines(entry: Element) -> Iterator[Line]:
     """
     if entry.said("Sts/Cd", "Sts") != "BOOK":
         return
-    on, whole = _day(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"), _amount(entry)
+    on, total = _day(entry, "BookgDt/Dt", "BookgDt/DtTm", "ValDt/Dt", "ValDt/DtTm"), _amount(entry)
     details = list(entry.all("NtryDtls/TxDtls"))
-    if len(details) > 1 and all(any([*d.all("Amt"), *d.all("AmtDtls/TxAmt/Amt")]) for d in details):
+    if len(details) > 1 and all(
+        any([*detail.all("Amt"), *detail.all("AmtDtls/TxAmt/Amt")]) for detail in details
+    ):
         amounts = [_amount(detail, entry) for detail in details]
-        if Money.sum(amounts) == whole:
+        if Money.sum(amounts) == total:
             for detail, amount in zip(details, amounts, strict=True):
                 yield _line(entry, detail, on, amount)
             return
-    yield _line(entry, details[0] if len(details) == 1 else None, on, whole)
+    yield _line(entry, details[0] if len(details) == 1 else None, on, total)
 
 
 def _line(entry: Element, detail: Element | None, on: date, amount: Money) -> Line:
     """Build a `Line` with counterparty, memo and serial number from an entry and its optional transaction details."""
-    of = detail or entry
-    other = "Cdtr" if amount < Money(0) else "Dbtr"
-    words = [
+    element = detail or entry
+    counterparty = "Cdtr" if amount < Money(0) else "Dbtr"
+    memo_parts = [
         entry.said("AddtlNtryInf"),
-        *(one.text for one in of.all("RmtInf/Ustrd")),
-        of.said("AddtlTxInf"),
-        of.said("Refs/EndToEndId"),
-        of.said("RtrInf/AddtlInf"),
+        *(node.text for node in element.all("RmtInf/Ustrd")),
+        element.said("AddtlTxInf"),
+        element.said("Refs/EndToEndId"),
+        element.said("RtrInf/AddtlInf"),
     ]
-    returned = entry.said("RvslInd") == "true" or any(of.all("RtrInf"))
-    said = text.clean_line(" ".join(dict.fromkeys(word for word in words if word)))
+    returned = entry.said("RvslInd") == "true" or any(element.all("RtrInf"))
+    memo = text.clean_line(" ".join(dict.fromkeys(part for part in memo_parts if part)))
     return Line(
-        of.line,
+        element.line,
         on,
         amount,
-        name=text.clean_line(of.said(f"RltdPties/{other}/Nm", f"RltdPties/{other}/Pty/Nm")),
-        number=digits(of.said(f"RltdPties/{other}Acct/Id/Othr/Id", f"RltdPties/{other}Acct/Id/IBAN")),
-        text=said,
-        serial=text.clean_line(of.said("Refs/AcctSvcrRef") or entry.said("AcctSvcrRef", "NtryRef")),
-        sent_back=amount > Money(0) and (returned or says_sent_back(said)),
+        name=text.clean_line(
+            element.said(f"RltdPties/{counterparty}/Nm", f"RltdPties/{counterparty}/Pty/Nm")
+        ),
+        number=digits(
+            element.said(f"RltdPties/{counterparty}Acct/Id/Othr/Id", f"RltdPties/{counterparty}Acct/Id/IBAN")
+        ),
+        text=memo,
+        serial=text.clean_line(element.said("Refs/AcctSvcrRef") or entry.said("AcctSvcrRef", "NtryRef")),
+        sent_back=amount > Money(0) and (returned or says_sent_back(memo)),
     )

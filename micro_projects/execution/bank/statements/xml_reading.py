@@ -58,7 +58,7 @@ class Element:
 
     def said(self, *paths: str) -> str:
         """Return the first non-empty text at one of the paths, or an empty string."""
-        return next((one.text for path in paths for one in self.all(path) if one.text), "")
+        return next((element.text for path in paths for element in self.all(path) if element.text), "")
 
 
 def parse(data: bytes) -> tuple[str, Element]:
@@ -76,8 +76,8 @@ def parse(data: bytes) -> tuple[str, Element]:
     reader.CharacterDataHandler = tree.say
     try:
         reader.Parse(data, True)
-    except (expat.ExpatError, LookupError, ValueError) as wrong:
-        raise Refused(NOT_XML, line=reader.CurrentLineNumber) from wrong
+    except (expat.ExpatError, LookupError, ValueError) as error:
+        raise Refused(NOT_XML, line=reader.CurrentLineNumber) from error
     assert tree.root is not None
     return tree.namespace, tree.root
 
@@ -89,8 +89,8 @@ def _decoded(data: bytes) -> tuple[bytes, str | None]:
         return data, None
     try:
         return data.decode("gb18030").encode(), "utf-8"
-    except UnicodeDecodeError as wrong:
-        raise Refused(NOT_XML, line=1) from wrong
+    except UnicodeDecodeError as error:
+        raise Refused(NOT_XML, line=1) from error
 
 
 class _Tree:

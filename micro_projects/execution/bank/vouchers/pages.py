@@ -26,13 +26,13 @@ MOST = 50
 def span() -> tuple[date, date]:
     """Return the (first, last) day from the ``since`` and ``until`` query arguments, defaulting to this month."""
     start, end = months.of(now())
-    usual = start.astimezone(ZONE).date(), end.astimezone(ZONE).date() - timedelta(days=1)
+    default = start.astimezone(ZONE).date(), end.astimezone(ZONE).date() - timedelta(days=1)
     try:
-        asked = [date.fromisoformat(request.args.get(name, "")) for name in ("since", "until")]
+        requested = [date.fromisoformat(request.args.get(name, "")) for name in ("since", "until")]
     except ValueError:
-        return usual
-    asked = [min(max(day, date(YEARS[0], 1, 1)), date(YEARS[-1], 12, 31)) for day in asked]
-    return min(asked), max(asked)
+        return default
+    requested = [min(max(day, date(YEARS[0], 1, 1)), date(YEARS[-1], 12, 31)) for day in requested]
+    return min(requested), max(requested)
 
 
 def instants(since: date, until: date) -> tuple[datetime, datetime]:

@@ -34,14 +34,14 @@ def paid(path: str, since: datetime, until: datetime) -> Sequence[Paid]:
     """Return the payments, reversals and repayments posted in [`since`, `until`) in and below an area, oldest
     first.
     """
-    found: list[Any] = [*db.session.execute(*_posted(path, since, until))]
-    found += db.session.execute(*_paid_back(path, since, until))
+    rows: list[Any] = [*db.session.execute(*_posted(path, since, until))]
+    rows += db.session.execute(*_paid_back(path, since, until))
     for at, *row in db.session.execute(*_struck(path)):  # both the original entry and its counter-entry
-        both = [(row[0], "reclaim", at, *row[3:-2], -row[-2], 0), row]
-        found += [one for one in both if since <= one[2] < until]
-    found.sort(key=lambda row: row[2])
-    codes = budget.of_payments([row[0].id for row in found], {row[3] for row in found}) if found else {}
-    vouchers = [_paid(row, codes) for row in found] + list_recovery_vouchers(path, since, until)
+        pair = [(row[0], "reclaim", at, *row[3:-2], -row[-2], 0), row]
+        rows += [entry for entry in pair if since <= entry[2] < until]
+    rows.sort(key=lambda row: row[2])
+    codes = budget.of_payments([row[0].id for row in rows], {row[3] for row in rows}) if rows else {}
+    vouchers = [_paid(row, codes) for row in rows] + list_recovery_vouchers(path, since, until)
     return sorted(vouchers, key=lambda voucher: voucher.on)
 
 
@@ -54,15 +54,15 @@ def _posted(path: str, since: datetime, until: datetime) -> Executable:
     """
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
 
-    def into(kind: str) -> Any:
+    def sum_into(kind: str) -> Any:
         """Return the SQL sum of the net amount posted into ledger accounts of this kind."""
-        moved = case((debit.kind == kind, Posting.amount), (credit.kind == kind, -Posting.amount), else_=0)
-        return func.sum(moved)
+        net = case((debit.kind == kind, Posting.amount), (credit.kind == kind, -Posting.amount), else_=0)
+        return func.sum(net)
 
-    act = (Posting.act, Posting.at, Posting.cycle_id, SubjectRow.code, Project.title)
-    firm = (Contractor.name, Contractor.credit_code)
+    columns = (Posting.act, Posting.at, Posting.cycle_id, SubjectRow.code, Project.title)
+    contractor_columns = (Contractor.name, Contractor.credit_code)
     return (
-        select(PaymentRequest, *act, *firm, into("paid"), into("retention"))
+        select(PaymentRequest, *columns, *contractor_columns, sum_into("paid"), sum_into("retention"))
         .join(Posting, Posting.voucher_id == PaymentRequest.id)
         .join(debit, debit.id == Posting.debit_id)
         .join(credit, credit.id == Posting.credit_id)
@@ -75,7 +75,7 @@ def _posted(path: str, since: datetime, until: datetime) -> Executable:
             Posting.at >= since,
             Posting.at < until,
         )
-        .group_by(PaymentRequest.id, *act, *firm)
+        .group_by(PaymentRequest.id, *columns, *contractor_columns)
         .order_by(func.min(Posting.id))
     )
 
@@ -96,9 +96,9 @@ def _paid_back(path: str, since: datetime, until: datetime) -> Executable:
         Termination.project_id == Contract.project_id, Contract.ended_at.is_(None)
     )
     at = func.coalesce(AdvanceOwed.returned_at, terminated.correlate(Contract).scalar_subquery())
-    act = (literal("reclaim"), at, SubjectRow.cycle_id, SubjectRow.code, Project.title)
+    columns = (literal("reclaim"), at, SubjectRow.cycle_id, SubjectRow.code, Project.title)
     return (
-        select(PaymentRequest, *act, Contractor.name, Contractor.credit_code, -unearned_fen(), literal(0))
+        select(PaymentRequest, *columns, Contractor.name, Contractor.credit_code, -unearned_fen(), literal(0))
         .select_from(Contract)
         .join(Project, Project.id == Contract.project_id)
         .join(SubjectRow, SubjectRow.id == Project.id)
@@ -123,10 +123,10 @@ def _struck(path: str) -> Executable:
         other.contract_id == Contract.id, other.kind == "advance", other.released_at <= Posting.at
     )
     last = last.where((other.state == "released") | (other.state_since >= Strike.decided_at))
-    act = (literal("strike"), Strike.decided_at, SubjectRow.cycle_id, SubjectRow.code, Project.title)
-    firm = (Contractor.name, Contractor.credit_code)
+    columns = (literal("strike"), Strike.decided_at, SubjectRow.cycle_id, SubjectRow.code, Project.title)
+    contractor_columns = (Contractor.name, Contractor.credit_code)
     return (
-        select(Posting.at, PaymentRequest, *act, *firm, Strike.amount, literal(0))
+        select(Posting.at, PaymentRequest, *columns, *contractor_columns, Strike.amount, literal(0))
         .select_from(Strike)
         .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
         .join(Contract, Contract.id == Strike.contract_id)
@@ -143,23 +143,23 @@ def _paid(row: Any, codes: Any) -> Paid:
     """Convert a row of a ledger payment query to the `Paid` record for an accounting voucher, attaching the
     payment's budget codes or else the cycle's.
     """
-    request, act, at, cycle_id, project, title, firm, firm_code, out, kept = row
-    own = codes.get(request.id) or codes.get(None, {})
-    words = {"reverse": "冲回", "reclaim": "收回", "strike": "冲销误记的收回"}.get(act, "付")  # zh only
+    request, action, at, cycle_id, project, title, contractor, credit_code, paid_out, retention = row
+    codes_by_cycle = codes.get(request.id) or codes.get(None, {})
+    prefix = {"reverse": "冲回", "reclaim": "收回", "strike": "冲销误记的收回"}.get(action, "付")  # zh only
     return Paid(
         payment_code(project, request.number),
         (project, request.number),
         at.astimezone(ZONE).date(),
-        f"{words}{firm}：{title}（第{request.number}号请款）",  # zh only
-        firm,
-        firm_code,
+        f"{prefix}{contractor}：{title}（第{request.number}号请款）",  # zh only
+        contractor,
+        credit_code,
         request.invoice_number,
-        _money(out),
-        _money(kept),
+        _money(paid_out),
+        _money(retention),
         request.kind in KEPT,
-        own.get(cycle_id),
+        codes_by_cycle.get(cycle_id),
         cycle_id,
-        act in PAID_OUT,
+        action in PAID_OUT,
     )
 
 

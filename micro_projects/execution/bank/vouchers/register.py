@@ -15,11 +15,11 @@ def registered(one: Registered, state: str) -> list[Cell]:
     `state` and how it was entered. Unknown values are blank.
     """
     request, invoice = one.request, one.invoice
-    how = "" if invoice is None else "电子发票" if invoice.is_read else "人工填写"  # zh only
+    entry_method = "" if invoice is None else "电子发票" if invoice.is_read else "人工填写"  # zh only
     return [
         request.invoice_number,
         invoice.right_day.isoformat() if invoice else "",
         invoice.seller if invoice else one.firm,
         *(request.invoice_issuer, request.amount, invoice.right_tax if invoice else ""),
-        *(one.project, one.title, str(request.number), state, how),
+        *(one.project, one.title, str(request.number), state, entry_method),
     ]

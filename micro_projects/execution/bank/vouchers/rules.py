@@ -70,8 +70,8 @@ def lines(one: Paid) -> list[Line]:
         booked = [owed, Line(ACCOUNTS, BANK, credit=one.paid)]
     else:
         cost = Line(ACCOUNTS, COST, debit=one.paid + one.kept, is_spent=True)
-        kept = [Line(ACCOUNTS, KEPT, credit=one.kept)] if one.kept else []
-        booked = [cost, Line(ACCOUNTS, BANK, credit=one.paid), *kept]
+        retention_lines = [Line(ACCOUNTS, KEPT, credit=one.kept)] if one.kept else []
+        booked = [cost, Line(ACCOUNTS, BANK, credit=one.paid), *retention_lines]
     spent = Line(BUDGET, SPENT, debit=one.paid, is_spent=True)
     return [*booked, spent, Line(BUDGET, LEFT, credit=one.paid)]
 
@@ -80,12 +80,12 @@ def rows(payments: Sequence[Paid]) -> Iterator[list[Cell]]:
     """Yield one export row per debit or credit line of these payments' accounting vouchers, leaving zero amounts
     blank.
     """
-    for number, one in enumerate(payments, 1):
-        for line in lines(one):
-            codes = one.codes if line.is_spent and one.codes else Codes("", "", "")
+    for number, payment in enumerate(payments, 1):
+        for line in lines(payment):
+            codes = payment.codes if line.is_spent and payment.codes else Codes("", "", "")
             yield [
-                *(str(number), one.on.isoformat(), one.text, line.book, *line.account),
+                *(str(number), payment.on.isoformat(), payment.text, line.book, *line.account),
                 *(line.debit or "", line.credit or ""),
                 *(codes.item, codes.functional, codes.economic, codes.department),
-                *(one.firm, one.firm_code, one.code, one.invoice),
+                *(payment.firm, payment.firm_code, payment.code, payment.invoice),
             ]

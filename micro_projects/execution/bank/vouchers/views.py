@@ -26,20 +26,20 @@ from micro_projects.web.context import get_actor
 @allow("bank.voucher")
 def vouchers(place: str) -> Any:
     """Show a period's payments with their budget codes, and the grants that fund them."""
-    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
-    payments = queries.paid(here.path, *instants(since, until))
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    payments = queries.paid(area.path, *instants(since, until))
     return render_template(
         "execution/bank/vouchers/vouchers.html",
-        place=here,
+        place=area,
         since=since,
         until=until,
         payments=payments,
-        shown=sorted(payments, key=lambda one: one.codes is not None)[:MOST],
-        sum=Money.sum(one.paid for one in payments),
-        back=sum(not one.is_payment for one in payments),
-        without=[one for one in payments if one.codes is None],
-        grants=budget.grants(here.path, {one.cycle_id for one in payments}),
-        may_classify=may(get_actor(), "project.classify", here.id, here.path),
+        shown=sorted(payments, key=lambda payment: payment.codes is not None)[:MOST],
+        sum=Money.sum(payment.paid for payment in payments),
+        back=sum(not payment.is_payment for payment in payments),
+        without=[payment for payment in payments if payment.codes is None],
+        grants=budget.grants(area.path, {payment.cycle_id for payment in payments}),
+        may_classify=may(get_actor(), "project.classify", area.id, area.path),
     )
 
 
@@ -47,11 +47,11 @@ def vouchers(place: str) -> Any:
 @allow("bank.voucher")
 def voucher_file(place: str, form: str) -> Response:
     """Send a period's vouchers as XLSX or CSV. Raises `Refused` if a payment has no budget codes."""
-    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
-    payments = queries.paid(here.path, *instants(since, until))
-    without = [one for one in payments if one.codes is None]
-    require(not without, NOT_CODED, count=len(without))
-    name = f"{here.code}-{since:%Y%m%d}-{until:%Y%m%d}"
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    payments = queries.paid(area.path, *instants(since, until))
+    uncoded = [payment for payment in payments if payment.codes is None]
+    require(not uncoded, NOT_CODED, count=len(uncoded))
+    name = f"{area.code}-{since:%Y%m%d}-{until:%Y%m%d}"
     return sent(form, name, rules.HEADINGS, rules.rows(payments))
 
 
@@ -59,18 +59,18 @@ def voucher_file(place: str, form: str) -> Response:
 @allow("bank.voucher")
 def invoice_register(place: str) -> Any:
     """Show the invoices submitted in a period."""
-    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
-    found = invoices.register(here.path, *instants(since, until))
-    standing = [one.request.amount for one in found if one.request.state not in VOID_PAYMENTS]
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    entries = invoices.register(area.path, *instants(since, until))
+    valid_amounts = [entry.request.amount for entry in entries if entry.request.state not in VOID_PAYMENTS]
     return render_template(
         "execution/bank/vouchers/invoices.html",
-        place=here,
+        place=area,
         since=since,
         until=until,
-        invoices=found,
-        shown=sorted(found, key=lambda one: one.invoice is not None)[:MOST],
-        standing=len(standing),
-        sum=Money.sum(standing),
+        invoices=entries,
+        shown=sorted(entries, key=lambda entry: entry.invoice is not None)[:MOST],
+        standing=len(valid_amounts),
+        sum=Money.sum(valid_amounts),
         states=PAYMENT_STATES,
     )
 
@@ -79,7 +79,7 @@ def invoice_register(place: str) -> Any:
 @allow("bank.voucher")
 def invoice_file(place: str, form: str) -> Response:
     """Send a period's invoice register as XLSX or CSV."""
-    here, (since, until) = get_permitted_place(place, "bank.voucher"), span()
-    found = invoices.register(here.path, *instants(since, until))
-    rows = (register.registered(one, _(PAYMENT_STATES[one.request.state])) for one in found)
-    return sent(form, f"{here.code}-invoices-{since:%Y%m%d}-{until:%Y%m%d}", register.HEADINGS, rows)
+    area, (since, until) = get_permitted_place(place, "bank.voucher"), span()
+    entries = invoices.register(area.path, *instants(since, until))
+    rows = (register.registered(entry, _(PAYMENT_STATES[entry.request.state])) for entry in entries)
+    return sent(form, f"{area.code}-invoices-{since:%Y%m%d}-{until:%Y%m%d}", register.HEADINGS, rows)

@@ -50,8 +50,8 @@ def ask(by: Actor, cycle: Cycle, owner: SubjectRow, ground: str, document: str, 
     permit(by, "funds.ask_freeze", cycle.place_id, cycle.path)
     require(owner.id == cycle.id or owner.cycle_id == cycle.id, freeze_rules.NO_OWNER)
     require(document.strip(), rules.GROUNDS_NEEDED)
-    known = queries.is_known(owner.id, document.strip())
-    require(not known, freeze_rules.ASKED_ALREADY, document=document.strip())
+    is_duplicate = queries.is_known(owner.id, document.strip())
+    require(not is_duplicate, freeze_rules.ASKED_ALREADY, document=document.strip())
     row = MoneyFreeze(
         cycle_id=cycle.id,
         number=queries.next_number(cycle.id),
@@ -78,18 +78,18 @@ def confirm(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Confirm and publish a recorded freeze; from then on no money can leave the affected accounts."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "confirm")
-    second = offices.second(by, cycle.path, "district", row.asked_by)
+    confirming_office = offices.second(by, cycle.path, "district", row.asked_by)
     row.confirmed_by, row.confirmed_at = by.id, now
     journal.apply_transition(row, freeze_rules.MACHINE, "confirm", by=by, at=now, owner=row.owner_id)
-    _disclose(cycle, row, second, now)
+    _disclose(cycle, row, confirming_office, now)
 
 
 def decline(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Reject a wrongly recorded court or audit freeze of funds and notify the person who recorded it."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     journal.apply_transition(row, freeze_rules.MACHINE, "decline", by=by, at=now, owner=row.owner_id)
-    words = build_message(notifications.FREEZE_DECLINED, document=row.document)
-    notifications.sent_back(by, row.asked_by, words, cycle, f"freezes/{row.number}", now)
+    message = build_message(notifications.FREEZE_DECLINED, document=row.document)
+    notifications.sent_back(by, row.asked_by, message, cycle, f"freezes/{row.number}", now)
 
 
 def ask_thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, document: str, now: datetime) -> None:
@@ -107,33 +107,33 @@ def thaw(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "thaw")
-    second = offices.second(by, cycle.path, "district", row.thaw_asked_by or 0)
+    confirming_office = offices.second(by, cycle.path, "district", row.thaw_asked_by or 0)
     row.thawed_by = by.id
     journal.apply_transition(row, freeze_rules.MACHINE, "thaw", by=by, at=now, owner=row.owner_id)
-    _disclose(cycle, row, second, now)
-    held = rounds.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
-    if held and held[-1].state == "void":
-        actions.release_voided(by, held[-1].subject, now)
+    _disclose(cycle, row, confirming_office, now)
+    cycle_rounds = rounds.of_cycle(cycle.id) if row.owner_id == cycle.id else ()
+    if cycle_rounds and cycle_rounds[-1].state == "void":
+        actions.release_voided(by, cycle_rounds[-1].subject, now)
 
 
 def keep(by: Actor, cycle: Cycle, row: MoneyFreeze, now: datetime) -> None:
     """Reject a request to lift a freeze and notify the requester; the funds stay frozen."""
     permit(by, "funds.confirm_freeze", cycle.place_id, cycle.path)
     freeze_rules.MACHINE.target(row.state, "keep")
-    words = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
-    notifications.sent_back(by, row.thaw_asked_by, words, cycle, f"freezes/{row.number}", now)
+    message = build_message(notifications.FREEZE_KEPT, document=row.thaw_document)
+    notifications.sent_back(by, row.thaw_asked_by, message, cycle, f"freezes/{row.number}", now)
     row.thaw_asked_by, row.thaw_document = None, ""
     journal.apply_transition(row, freeze_rules.MACHINE, "keep", by=by, at=now, owner=row.owner_id)
 
 
-def _disclose(cycle: Cycle, row: MoneyFreeze, second: str, now: datetime) -> None:
-    """Publish that funds were frozen or unfrozen; `second` is the role that confirmed it."""
+def _disclose(cycle: Cycle, row: MoneyFreeze, confirming_office: str, now: datetime) -> None:
+    """Publish that funds were frozen or unfrozen; `confirming_office` is the role that confirmed it."""
     owner, thawed = db.session.get_one(SubjectRow, row.owner_id), row.state == "thawed"
     document = row.thaw_document if thawed else row.document
-    facts = {"cycle": cycle.code, "offices": ["district", second], "reference": document}
-    known = {"year": cycle.year} if owner.kind == "cycle" else {"code": owner.code}
+    facts = {"cycle": cycle.code, "offices": ["district", confirming_office], "reference": document}
+    params = {"year": cycle.year} if owner.kind == "cycle" else {"code": owner.code}
     message = build_message(
-        THAWED[owner.kind] if thawed else FROZEN[owner.kind, row.ground], document=document, **known
+        THAWED[owner.kind] if thawed else FROZEN[owner.kind, row.ground], document=document, **params
     )
     if owner.kind == "cycle" and len(list_batches(cycle.place_id, cycle.year)) > 1:
         message = build_message(OF_BATCH, batch=cycle.batch, text=message)  # a freeze covers one batch

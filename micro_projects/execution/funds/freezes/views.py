@@ -36,10 +36,10 @@ def new_freeze(place: str, year: Slug) -> Any:
     """Show and handle the form for recording an order to freeze a cycle's or project's funds."""
     community, cycle, form = places.place(place), cycles.cycle(place, year), AskFreeze()
     require(may(get_actor(), "funds.ask_freeze", cycle.place_id, cycle.path), NOT_ALLOWED)
-    offered = {cycle.code: _describe_scope(cycle)} | titles(cycle.id)
-    form.of.choices = [SelectChoice(code, label) for code, label in offered.items()]
+    scopes = {cycle.code: _describe_scope(cycle)} | titles(cycle.id)
+    form.of.choices = [SelectChoice(code, label) for code, label in scopes.items()]
 
-    def do(now: datetime) -> int:
+    def record_freeze(now: datetime) -> int:
         """Record the submitted order to freeze the funds of the selected cycle or project, and return the freeze's
         number.
         """
@@ -48,7 +48,7 @@ def new_freeze(place: str, year: Slug) -> Any:
 
     return answer(
         form,
-        do,
+        record_freeze,
         url_for("funds.money", place=place, year=year),
         then=lambda number: url_for("funds.freeze", place=place, year=year, number=number),
         title=_("登记冻结资金"),
@@ -62,10 +62,10 @@ def new_freeze(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def freeze(place: str, year: Slug, number: int) -> Any:
     """Show a court or audit freeze of funds; until it is confirmed, only district and finance staff can see it."""
-    community, cycle, who = places.place(place), cycles.cycle(place, year), get_actor_or_none()
+    community, cycle, actor = places.place(place), cycles.cycle(place, year), get_actor_or_none()
     row, kind, code = queries.one(cycle.id, number)
-    works = may(who, "funds.confirm_freeze", cycle.place_id, cycle.path)
-    require(works or row.confirmed_by is not None, rules.NO_FREEZE)
+    is_staff = may(actor, "funds.confirm_freeze", cycle.place_id, cycle.path)
+    require(is_staff or row.confirmed_by is not None, rules.NO_FREEZE)
     record_version(row.thaw_document)
     return render_template(
         "execution/funds/freeze.html",
@@ -76,9 +76,9 @@ def freeze(place: str, year: Slug, number: int) -> Any:
         code=code,
         scope=_("项目%(code)s", code=code) if kind == "project" else _describe_scope(cycle),
         year=year,
-        confirms=works and who is not None and _confirms(who, cycle, row),
-        asks=may(who, "funds.ask_freeze", cycle.place_id, cycle.path),
-        works=works,
+        confirms=is_staff and actor is not None and _confirms(actor, cycle, row),
+        asks=may(actor, "funds.ask_freeze", cycle.place_id, cycle.path),
+        works=is_staff,
         rules=rules,
     )
 
@@ -90,11 +90,11 @@ def _describe_scope(cycle: Cycle) -> str:
     return str(_("%(cycle)s的全部资金，包括各个项目的", cycle=format_period(cycle.slug)))
 
 
-def _confirms(who: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
-    """Return whether `who` may confirm this pending request to freeze or unfreeze funds."""
+def _confirms(actor: Actor, cycle: Cycle, row: MoneyFreeze) -> bool:
+    """Return whether `actor` may confirm this pending request to freeze or unfreeze funds."""
     asked_by = row.thaw_asked_by if row.state == "thaw_asked" else row.asked_by
-    waits = row.state in rules.WAITING
-    return waits and offices.may_confirm(who, cycle.path, "district", asked_by or 0)
+    is_pending = row.state in rules.WAITING
+    return is_pending and offices.may_confirm(actor, cycle.path, "district", asked_by or 0)
 
 
 @bp.route("/c/<place>/<cycle:year>/money/freezes/<int:number>/thaw", methods=["GET", "POST"])

@@ -67,9 +67,9 @@ def agree(by: Actor, project: SubjectRow, terms: Terms, now: datetime) -> Pledge
     db.session.add(row)
     db.session.flush()
     journal.write_audit_entry(by, "funds.agree", _ref(project), now, number=row.number, fen=row.amount.fen)
-    words = build_message(AGREED, code=project.code, number=row.number, amount=row.amount)
+    message = build_message(AGREED, code=project.code, number=row.number, amount=row.amount)
     facts = {"amount": row.amount.fen, "on_condition": row.condition, "reference": row.document}
-    _disclose(project, "money.pledged", words, facts | _whose(row), now)
+    _disclose(project, "money.pledged", message, facts | _whose(row), now)
     return row
 
 
@@ -84,11 +84,13 @@ def _whose(row: Pledge) -> dict[str, Any]:
     return {"name": name, "number": row.number, "party": row.party}
 
 
-def _disclose(project: SubjectRow, kind: str, words: Sentence, facts: dict[str, Any], now: datetime) -> None:
+def _disclose(
+    project: SubjectRow, kind: str, message: Sentence, facts: dict[str, Any], now: datetime
+) -> None:
     """Append an entry about a project's pledges to the public log."""
     disclose(
         kind,
-        words,
+        message,
         place_id=project.place_id,
         path=project.path,
         at=now,
@@ -113,8 +115,10 @@ def end(by: Actor, project: SubjectRow, number: int, reason: str, now: datetime)
     row.ended_at, row.ended_reason = now, reason.strip()
     db.session.flush()
     journal.write_audit_entry(by, "funds.end_pledge", _ref(project), now, number=number)
-    words = build_message(ENDED, code=project.code, number=number, amount=row.amount, reason=row.ended_reason)
-    _disclose(project, "money.pledge_ended", words, {"number": number, "reason": row.ended_reason}, now)
+    message = build_message(
+        ENDED, code=project.code, number=number, amount=row.amount, reason=row.ended_reason
+    )
+    _disclose(project, "money.pledge_ended", message, {"number": number, "reason": row.ended_reason}, now)
 
 
 def contribute(
@@ -133,9 +137,9 @@ def contribute(
     require(within, pledge_rules.OVER_PLEDGED, agreed=row.amount, arrived=arrived, amount=amount)
     require(not queries.has_arrived(row.id, amount, reference.strip()), pledge_rules.ARRIVED_ALREADY)
     move = _moved(row.id, "contribute", amount, reference.strip(), now)
-    words = build_message(ARRIVED, code=project.code, number=number, amount=amount)
+    message = build_message(ARRIVED, code=project.code, number=number, amount=amount)
     moves = [Move("contributed", "committed", amount, move.id)]
-    post(by, "contribute", project, moves, words, now, facts=_whose(row) | {"reference": move.reference})
+    post(by, "contribute", project, moves, message, now, facts=_whose(row) | {"reference": move.reference})
     procedure_actions.apply_limit(by, project.id, now)
 
 
@@ -156,21 +160,21 @@ def back(
     `amounts` are (account kind, amount) pairs; shares follow what each source has in the project now. Returns the
     ledger moves, which the caller must post, and the facts to publish.
     """
-    pledged = [p for p in queries.of_project(project.id) if p.balance]
-    if pledged and act in ("contract", "terminate"):  # A contribution can no longer be reversed after these.
+    pledges = [totals for totals in queries.of_project(project.id) if totals.balance]
+    if pledges and act in ("contract", "terminate"):  # A contribution can no longer be reversed after these.
         number = doubted(project)
         require(number is None, OPEN, number=number)
     public = max(Money.sum(ledger.balances(project.id).values()), ZERO)
-    has = [public, *(p.balance for p in pledged)]
+    shares = [public, *(totals.balance for totals in pledges)]
     moves: list[Move] = []
-    given: Counter[int] = Counter()
+    refunded: Counter[int] = Counter()
     for kind, amount in amounts:
-        pool, *others = rules.split(amount, has)
+        pool, *others = rules.split(amount, shares)
         moves.append(Move(kind, "pool", pool))
-        for one, part in zip(pledged, others, strict=True):
+        for totals, part in zip(pledges, others, strict=True):
             if part:
-                moves.append(Move(kind, "contributed", part, _moved(one.pledge.id, act, part, "", now).id))
-                given[one.pledge.number] += part.fen
-        has = [share - part for share, part in zip(has, (pool, *others), strict=True)]
-    told = [{"fen": fen, "number": number} for number, fen in sorted(given.items())]
-    return moves, {"given_back": told} if told else {}
+                moves.append(Move(kind, "contributed", part, _moved(totals.pledge.id, act, part, "", now).id))
+                refunded[totals.pledge.number] += part.fen
+        shares = [share - part for share, part in zip(shares, (pool, *others), strict=True)]
+    refund_facts = [{"fen": fen, "number": number} for number, fen in sorted(refunded.items())]
+    return moves, {"given_back": refund_facts} if refund_facts else {}

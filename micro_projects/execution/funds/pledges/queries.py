@@ -47,7 +47,7 @@ def of_project(project_id: int) -> Sequence[Pledged]:
         (row[0], _money(row[1]), _money(row[2]))
         for row in db.session.execute(*_select_of_project(project_id))
     ]
-    return [Pledged(pledge, came, every - came) for pledge, came, every in rows]
+    return [Pledged(pledge, received, total_moved - received) for pledge, received, total_moved in rows]
 
 
 @built_once
@@ -80,7 +80,7 @@ def contributed(project_id: Any) -> ScalarSelect[Any]:
 def one(project_id: int, number: int) -> Pledged:
     """Return a project's pledge by number, with its totals. Raises `Refused` (404) if there is none."""
     return require_found(
-        next((p for p in of_project(project_id) if p.pledge.number == number), None), NO_PLEDGE
+        next((totals for totals in of_project(project_id) if totals.pledge.number == number), None), NO_PLEDGE
     )
 
 

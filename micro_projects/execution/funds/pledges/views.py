@@ -30,21 +30,25 @@ from micro_projects.web.forms import Form
 def sources(code: str) -> Any:
     """Show a project's funding sources: public money, pledges, receipts and refunds."""
     project = queries.project(code)
-    balances, pledged, who = ledger.balances(project.id), queries.of_project(project.id), get_actor_or_none()
+    balances, pledges, actor = (
+        ledger.balances(project.id),
+        queries.of_project(project.id),
+        get_actor_or_none(),
+    )
     unsigned = balances.get("committed", ZERO) > ZERO
-    parts = project_hooks.render_refund_statuses.emit(project, who)
+    parts = project_hooks.render_refund_statuses.emit(project, actor)
     return render_template(
         "execution/funds/sources.html",
         project=project,
         title=_title(project),
         public=Money.sum(balances.values()),
-        others=Money.sum(one.balance for one in pledged),
-        pledged=pledged,
-        refunds={number: part for those in parts for number, part in those.items()},
+        others=Money.sum(totals.balance for totals in pledges),
+        pledged=pledges,
+        refunds={number: part for statuses in parts for number, part in statuses.items()},
         unsigned=unsigned,
         parties=PARTIES,
-        may_agree=unsigned and may(who, "funds.agree", project.place_id, project.path),
-        may_record=unsigned and may(who, "funds.contribute", project.place_id, project.path),
+        may_agree=unsigned and may(actor, "funds.agree", project.place_id, project.path),
+        may_record=unsigned and may(actor, "funds.contribute", project.place_id, project.path),
     )
 
 
@@ -53,19 +57,21 @@ def _title(project: SubjectRow) -> str:
     return str(letter_hooks.describe_subjects("project", [project.id])[project.id].title)
 
 
-def _answer(code: str, act: str, form: Form, do: Callable[[SubjectRow, datetime], Any], **words: Any) -> Any:
+def _answer(
+    code: str, act: str, form: Form, action: Callable[[SubjectRow, datetime], Any], **context: Any
+) -> Any:
     """Check the permission `act`, then show or process a pledge form and redirect to the funding sources page."""
     project = queries.project(code)
     require(may(get_actor(), act, project.place_id, project.path), NOT_ALLOWED)
     return answer(
         form,
-        lambda now: do(project, now),
+        lambda now: action(project, now),
         url_for("funds.sources", code=code),
         trail=[
             (_title(project), f"/projects/{code}"),
             (_("资金来源"), url_for("funds.sources", code=code)),
         ],
-        **words,
+        **context,
     )
 
 
@@ -75,10 +81,10 @@ def new_pledge(code: str) -> Any:
     """Show and handle the form for recording a pledge."""
     form = AgreePledge()
 
-    def do(project: SubjectRow, now: datetime) -> None:
+    def record_pledge(project: SubjectRow, now: datetime) -> None:
         """Record the pledge described in the form."""
-        typed = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
-        party, name, amount, condition, document = typed
+        values = form.party.data, form.name.data, form.amount.data, form.condition.data, form.document.data
+        party, name, amount, condition, document = values
         terms = actions.Terms(party, name or "", amount or ZERO, condition or "", document or "")
         actions.agree(get_actor(), project, terms, now)
 
@@ -86,7 +92,7 @@ def new_pledge(code: str) -> Any:
         code,
         "funds.agree",
         form,
-        do,
+        record_pledge,
         title=_("登记出资约定"),
         lede=_("单位或居民愿意和公共资金一起出钱的，先登记约定；钱真正到账后由财务再登记。"),
         label=_("登记约定"),
@@ -99,7 +105,7 @@ def contribute(code: str, number: int) -> Any:
     """Show and handle the form for recording money received under a pledge."""
     form = RecordContribution()
 
-    def do(project: SubjectRow, now: datetime) -> None:
+    def record_contribution(project: SubjectRow, now: datetime) -> None:
         """Record the money received under the pledge."""
         amount, reference = form.amount.data or ZERO, form.reference.data or ""
         actions.contribute(get_actor(), project, number, amount, reference, now)
@@ -108,7 +114,7 @@ def contribute(code: str, number: int) -> Any:
         code,
         "funds.contribute",
         form,
-        do,
+        record_contribution,
         title=_("登记第%(n)d笔出资到账", n=number),
         lede=_("照银行回单登记实际到账的金额；分几次到账的，每次登记一笔。签合同以后不能再登记。"),
         label=_("登记到账"),
@@ -121,7 +127,7 @@ def end_pledge(code: str, number: int) -> Any:
     """Show and handle the form for cancelling a pledge under which nothing was received."""
     form = Because()
 
-    def do(project: SubjectRow, now: datetime) -> None:
+    def cancel_pledge(project: SubjectRow, now: datetime) -> None:
         """End the pledge with the submitted reason."""
         actions.end(get_actor(), project, number, form.reason.data or "", now)
 
@@ -129,7 +135,7 @@ def end_pledge(code: str, number: int) -> Any:
         code,
         "funds.agree",
         form,
-        do,
+        cancel_pledge,
         title=_("撤销第%(n)d笔出资约定", n=number),
         lede=_("出资人不再出资，或者登记有误时撤销。已经有钱到账的不能撤销。"),
         label=_("撤销约定"),

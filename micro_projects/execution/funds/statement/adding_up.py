@@ -60,46 +60,46 @@ class Statement:
         return {
             "balances": {kind: fen for kind, fen in self.balances.items() if fen},
             "by_act": [
-                {"act": act, "fen": fen, "from": gives, "to": receives}
-                for act, gives, receives, fen in sorted(self.by_act)
+                {"act": act, "fen": fen, "from": source, "to": destination}
+                for act, source, destination, fen in sorted(self.by_act)
             ],
             "by_project": [
                 {
-                    "back": one.back,
-                    "others": one.others,
-                    "paid": one.paid,
-                    "project": one.code,
-                    "public": one.public,
-                    "retention": one.retention,
+                    "back": project.back,
+                    "others": project.others,
+                    "paid": project.paid,
+                    "project": project.code,
+                    "public": project.public,
+                    "retention": project.retention,
                 }
-                for one in self.projects
+                for project in self.projects
             ],
         }
 
     def came_in(self) -> list[tuple[str, str, int]]:
         """Return (transaction kind, source account, fen) for each kind of income, net of reversals."""
-        return [(act, gives, fen) for act, gives, _, fen in self._standing() if gives in SOURCES]
+        return [(act, source, fen) for act, source, _, fen in self._standing() if source in SOURCES]
 
     def given_back(self) -> int:
         """Return the total refunded to contributors, in fen."""
-        return sum(fen for _, _, receives, fen in self._standing() if receives in SOURCES)
+        return sum(fen for _, _, destination, fen in self._standing() if destination in SOURCES)
 
     def _standing(self) -> list[tuple[str, str, str, int]]:
         """Return the financial statement's totals as (transaction kind, source account, destination account, fen),
         with reversed postings and their reversals netted out.
         """
         sums: Counter[tuple[str, str, str]] = Counter()
-        for one in (_in_red(Moved("", *line)) for line in self.by_act):
-            sums[one.act, one.gives, one.receives] += one.fen
+        for total in (_in_red(Moved("", *line)) for line in self.by_act):
+            sums[total.act, total.gives, total.receives] += total.fen
         return [(*flow, fen) for flow, fen in sums.items() if fen]
 
 
-def _in_red(one: Moved) -> Moved:
+def _in_red(total: Moved) -> Moved:
     """Convert a total of ledger reversal postings into a negative amount of the flow they undo; return other totals
     unchanged.
     """
-    act = STRUCK.get((one.gives, one.receives)) if one.act == "strike" else None
-    return Moved(one.subject, act, one.receives, one.gives, -one.fen) if act else one
+    act = STRUCK.get((total.gives, total.receives)) if total.act == "strike" else None
+    return Moved(total.subject, act, total.receives, total.gives, -total.fen) if act else total
 
 
 def add_up(moved: Iterable[Moved]) -> Statement:
@@ -107,13 +107,13 @@ def add_up(moved: Iterable[Moved]) -> Statement:
     acts: Counter[tuple[str, str, str]] = Counter()
     balances = dict.fromkeys(ACCOUNTS, 0)
     projects: dict[str, Counter[str]] = {}
-    for one in moved:
-        acts[one.act, one.gives, one.receives] += one.fen
-        balances[one.gives] -= one.fen
-        balances[one.receives] += one.fen
-        kind, _, code = one.subject.partition(":")
+    for total in moved:
+        acts[total.act, total.gives, total.receives] += total.fen
+        balances[total.gives] -= total.fen
+        balances[total.receives] += total.fen
+        kind, _, code = total.subject.partition(":")
         if kind == "project":
-            _add(projects.setdefault(code, Counter()), _in_red(one))
+            _add(projects.setdefault(code, Counter()), _in_red(total))
     return Statement(
         [(*flow, acts[flow]) for flow in FLOWS if acts[flow]],
         [
@@ -124,12 +124,12 @@ def add_up(moved: Iterable[Moved]) -> Statement:
     )
 
 
-def _add(sums: Counter[str], one: Moved) -> None:
+def _add(sums: Counter[str], total: Moved) -> None:
     """Add a movement of money to a project's public, other, returned, paid and retention totals."""
-    inside, outside = one.receives in OF_PROJECT - SOURCES, one.gives in OF_PROJECT - SOURCES
-    if inside and not outside:
-        sums["others" if one.gives == "contributed" else "public"] += one.fen
-    elif outside and not inside:
-        sums["back"] += one.fen
+    into_project, out_of_project = total.receives in OF_PROJECT - SOURCES, total.gives in OF_PROJECT - SOURCES
+    if into_project and not out_of_project:
+        sums["others" if total.gives == "contributed" else "public"] += total.fen
+    elif out_of_project and not into_project:
+        sums["back"] += total.fen
     for kind in ("paid", "retention"):
-        sums[kind] += one.fen * ((one.receives == kind) - (one.gives == kind))
+        sums[kind] += total.fen * ((total.receives == kind) - (total.gives == kind))

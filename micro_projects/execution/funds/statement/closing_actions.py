@@ -44,7 +44,7 @@ def close_finished_year(cycle: Cycle, by: Actor, now: datetime) -> None:
 def close_year_early(by: Actor, cycle: Cycle, now: datetime) -> None:
     """Close the cycle's year before 31 December. It can then have no further batch."""
     permit(by, "funds.close_year_early", cycle.place_id, cycle.path)
-    states = {one.state for one in list_batches(cycle.place_id, cycle.year)}
+    states = {batch.state for batch in list_batches(cycle.place_id, cycle.year)}
     batches = year_queries.list_closable(None, cycle.id)
     require(batches and states <= {"ended", "dropped"}, rules.NOT_CLOSABLE)
     for batch in batches:
@@ -53,19 +53,19 @@ def close_year_early(by: Actor, cycle: Cycle, now: datetime) -> None:
 
 def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Close a cycle's year (C3): carry over the share set by its rules, return the rest and publish the statement."""
-    left = {kind: queries.balance(cycle.id, kind) for kind in LEFT}
-    whole = Money.sum(left.values())
-    carried = cycle.pack.share(cycle.pack.carry_over, whole)
-    taken = rules.take(carried, left)
+    balances = {kind: queries.balance(cycle.id, kind) for kind in LEFT}
+    total = Money.sum(balances.values())
+    carried = cycle.pack.share(cycle.pack.carry_over, total)
+    taken = rules.take(carried, balances)
     moves = [Move(kind, "carried", money) for kind, money in taken.items()]
     post(by, "carry", cycle.subject, moves, build_message(CARRIED, year=cycle.year, amount=carried), now)
-    moves = [Move(kind, "returned", money - taken[kind]) for kind, money in left.items()]
+    moves = [Move(kind, "returned", money - taken[kind]) for kind, money in balances.items()]
     post(
         by,
         "return",
         cycle.subject,
         moves,
-        build_message(RETURNED, year=cycle.year, amount=whole - carried),
+        build_message(RETURNED, year=cycle.year, amount=total - carried),
         now,
     )
     following = closing_queries.running_after(cycle.place_id, cycle.year)
@@ -76,11 +76,11 @@ def end_year(cycle: Cycle, by: Actor, now: datetime) -> None:
 
 def bring(cycle: Cycle, by: Actor, now: datetime) -> None:
     """Post into an open cycle all money carried over from its community's earlier years and not yet received."""
-    for one in closing_queries.waiting(cycle.place_id, cycle.year):
-        words = build_message(BROUGHT, before=one.code, amount=one.amount, year=cycle.year)
-        moves = [Move("brought", "pool", one.amount)]
-        facts = {"carried_from": one.code}
-        post(by, "bring", cycle.subject, moves, words, now, facts=facts, voucher_id=one.cycle_id)
+    for carry_over in closing_queries.waiting(cycle.place_id, cycle.year):
+        message = build_message(BROUGHT, before=carry_over.code, amount=carry_over.amount, year=cycle.year)
+        moves = [Move("brought", "pool", carry_over.amount)]
+        facts = {"carried_from": carry_over.code}
+        post(by, "bring", cycle.subject, moves, message, now, facts=facts, voucher_id=carry_over.cycle_id)
 
 
 def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, now: datetime) -> None:
@@ -107,8 +107,8 @@ def disclose_month(by: Actor, cycle: Cycle, since: datetime, until: datetime, no
         "since": since.isoformat(),
         "until": until.isoformat(),
     }
-    words = build_message(MONTH, year=since.year, month=since.month, count=len(lines), **sums)
-    entry = disclose_about(cycle, "money.month", words, at=now, facts=facts)
+    message = build_message(MONTH, year=since.year, month=since.month, count=len(lines), **sums)
+    entry = disclose_about(cycle, "money.month", message, at=now, facts=facts)
     _close(cycle, "month", since, until, entry)
     journal.write_audit_entry(by, "funds.disclose_month", cycle.ref, now, year=since.year, month=since.month)
 
@@ -125,9 +125,9 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
     since = closing_queries.first_posting(cycle.id)
     if since is None:
         return  # The cycle has no postings.
-    made = add_up(closing_queries.moved(cycle.id))
-    totals = compute_totals(made)
-    words = build_message(
+    statement = add_up(closing_queries.moved(cycle.id))
+    totals = compute_totals(statement)
+    message = build_message(
         YEAR,
         year=cycle.year,
         came_in=totals.total,
@@ -135,8 +135,8 @@ def _close_year(by: Actor, cycle: Cycle, now: datetime) -> None:
         carried=totals.carried,
         returned=totals.returned,
     )
-    facts = {"cycle": cycle.code, "since": since.isoformat(), "until": now.isoformat(), **made.told()}
-    entry = disclose_about(cycle, "money.year", words, at=now, facts=facts)
+    facts = {"cycle": cycle.code, "since": since.isoformat(), "until": now.isoformat(), **statement.told()}
+    entry = disclose_about(cycle, "money.year", message, at=now, facts=facts)
     _close(cycle, "year", since, now, entry)
     journal.write_audit_entry(by, "funds.close_year", cycle.ref, now, year=cycle.year)
 

@@ -49,9 +49,9 @@ def moved_until(cycle_id: int, until: datetime | None) -> tuple[list[Moved], lis
     before: list[Moved] = []
     after: list[Moved] = []
     rows = db.session.execute(*_moved(cycle_id, until, whole=until is None))
-    for is_later, kind, code, act, gives, receives, fen in rows:
-        one = Moved(f"{kind}:{code}", act, gives, receives, _fen(fen))
-        (after if is_later else before).append(one)
+    for is_later, kind, code, act, source, destination, fen in rows:
+        total = Moved(f"{kind}:{code}", act, source, destination, _fen(fen))
+        (after if is_later else before).append(total)
     return before, after
 
 

@@ -17,10 +17,10 @@ from micro_projects.kernel.money import ZERO, Money
 
 def load_totals(cycle_ids: Sequence[int]) -> dict[int, Totals]:
     """Return each cycle's money totals by source and use, keyed by cycle id, in one query."""
-    moved: dict[int, list[Moved]] = {cycle_id: [] for cycle_id in cycle_ids}
-    for cycle_id, act, gives, receives, amount in db.session.execute(*_select_sums(cycle_ids)):
-        moved[cycle_id].append(Moved("", act, gives, receives, amount.fen))
-    return {cycle_id: compute_totals(add_up(rows)) for cycle_id, rows in moved.items()}
+    flows: dict[int, list[Moved]] = {cycle_id: [] for cycle_id in cycle_ids}
+    for cycle_id, act, source, destination, amount in db.session.execute(*_select_sums(cycle_ids)):
+        flows[cycle_id].append(Moved("", act, source, destination, amount.fen))
+    return {cycle_id: compute_totals(add_up(rows)) for cycle_id, rows in flows.items()}
 
 
 @built_once

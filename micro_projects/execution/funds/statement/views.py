@@ -38,7 +38,7 @@ def _read(place: str, year: Slug) -> dict[str, Any]:
     now.
     """
     community, cycle = places.place(place), cycles.cycle(place, year)
-    closed = next((one for one in queries.closings(cycle.id) if one.closing.kind == "year"), None)
+    closed = next((period for period in queries.closings(cycle.id) if period.closing.kind == "year"), None)
     before, after = queries.moved_until(cycle.id, closed.closing.ends_at if closed else None)
     balances = {kind: money.fen for kind, money in ledger.balances_by_kind(cycle.id).items()}
     return {
@@ -58,16 +58,16 @@ def _read(place: str, year: Slug) -> dict[str, Any]:
 @allow("funds.read")
 def statement(place: str, year: Slug) -> Any:
     """Show a cycle's annual financial statement."""
-    read = _read(place, year)
-    made: Statement = read["made"]
+    context = _read(place, year)
+    figures: Statement = context["made"]
     return render_template(
         "execution/funds/statement.html",
-        **read,
-        trail=build_breadcrumbs(read["place"], year),
-        where=where(made, year),
-        used=used(made),
-        total=received(made),
-        came_in=came_in(made),
+        **context,
+        trail=build_breadcrumbs(context["place"], year),
+        where=where(figures, year),
+        used=used(figures),
+        total=received(figures),
+        came_in=came_in(figures),
         accounts=rules.ACCOUNTS,
         acts=rules.ACT_WORDS,
         money=Money,
@@ -82,10 +82,10 @@ def statement_pdf(place: str, year: Slug) -> Any:
     return documents.send_pdf(lambda: _document(_read(place, year), year), f"{place}-{year}-money")
 
 
-def _document(read: dict[str, Any], year: Slug) -> Document:
+def _document(context: dict[str, Any], year: Slug) -> Document:
     """Build the printable financial statement of a cycle, final or to date."""
-    made: Statement = read["made"]
-    sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(made))
+    figures: Statement = context["made"]
+    sums, total = [(_("变动"), "text"), (_("金额"), "money")], (_("合计"), received(figures))
     columns = [
         (_("项目"), "text"),
         (_("公共资金"), "money"),
@@ -96,23 +96,30 @@ def _document(read: dict[str, Any], year: Slug) -> Document:
     ]
     rows = [
         [
-            f"{read['titles'].get(one.code, '')} {one.code}".strip(),
-            *(Money(fen) for fen in (one.public, one.others, one.paid, one.retention, one.back)),
+            f"{context['titles'].get(project.code, '')} {project.code}".strip(),
+            *(
+                Money(fen)
+                for fen in (project.public, project.others, project.paid, project.retention, project.back)
+            ),
         ]
-        for one in made.projects
+        for project in figures.projects
     ]
     acts = [
-        [_(rules.ACT_WORDS[act]), f"{_(rules.ACCOUNTS[gives])} → {_(rules.ACCOUNTS[receives])}", Money(fen)]
-        for act, gives, receives, fen in made.by_act
+        [
+            _(rules.ACT_WORDS[act]),
+            f"{_(rules.ACCOUNTS[source])} → {_(rules.ACCOUNTS[destination])}",
+            Money(fen),
+        ]
+        for act, source, destination, fen in figures.by_act
     ]
-    closed, at = read["closed"], read["at"]
-    said = _("公开日志%(log)s第%(n)d条", log=closed.log, n=closed.closing.index) if closed else ""
+    closed, at = context["closed"], context["at"]
+    log_reference = _("公开日志%(log)s第%(n)d条", log=closed.log, n=closed.closing.index) if closed else ""
     pieces = [
-        documents.lead(where(made, year)),
-        *([documents.prose(read["unconfirmed"])] if read["unconfirmed"] else []),
-        documents.facts([(_("截至"), day(at)), (_("公开记录"), said)]),
-        documents.table(_("收入来源"), sums, [*came_in(made), total]),
-        documents.table(_("资金现状"), sums, [*used(made), total]),
+        documents.lead(where(figures, year)),
+        *([documents.prose(context["unconfirmed"])] if context["unconfirmed"] else []),
+        documents.facts([(_("截至"), day(at)), (_("公开记录"), log_reference)]),
+        documents.table(_("收入来源"), sums, [*came_in(figures), total]),
+        documents.table(_("资金现状"), sums, [*used(figures), total]),
         *([documents.table(_("每个项目用了多少"), columns, rows)] if rows else []),
         documents.table(_("全年按事由合计"), [sums[0], (_("转出和转入科目"), "text"), sums[1]], acts),
         documents.signatures([_("财务"), _("区专员"), _("日期")]),
@@ -122,4 +129,4 @@ def _document(read: dict[str, Any], year: Slug) -> Document:
         if closed
         else _("%(cycle)s到现在为止的账", cycle=format_period(year))
     )
-    return Document(title, read["place"].name, read["cycle"].code, at, pieces)
+    return Document(title, context["place"].name, context["cycle"].code, at, pieces)

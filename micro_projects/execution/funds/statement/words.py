@@ -71,11 +71,16 @@ def where(made: Statement, year: Slug) -> str:
         return str(_("这一批还没有用钱；表决前从全年还没有安排的资金里转入。"))
     if not parts:
         return str(_("本年度还没有启动，账上还没有钱。"))
-    said = _("，").join(
+    breakdown = _("，").join(
         _("%(what)s%(sum)s", what=label[:1].lower() + label[1:], sum=sum_) for label, sum_ in parts
     )
     return str(
-        _("%(cycle)s一共有%(sum)s：%(parts)s。", cycle=format_period(year), sum=received(made), parts=said)
+        _(
+            "%(cycle)s一共有%(sum)s：%(parts)s。",
+            cycle=format_period(year),
+            sum=received(made),
+            parts=breakdown,
+        )
     )
 
 
@@ -84,18 +89,18 @@ def picture(made: Statement) -> dict[str, Any] | None:
     totals = compute_totals(made)
     if not totals.total:
         return None
-    given = Money(sum(one.public + one.others for one in made.projects))
-    bound = Money(made.balances["contracted"]) + totals.retention + totals.paid
-    back = totals.carried + totals.returned + totals.refunded + totals.to_batches
+    allocated = Money(sum(project.public + project.others for project in made.projects))
+    contracted = Money(made.balances["contracted"]) + totals.retention + totals.paid
+    unspent = totals.carried + totals.returned + totals.refunded + totals.to_batches
     return {
         "stages": [
             (_("资金合计"), totals.total, ""),
-            (_("安排给项目"), given, _("立项的金额，加上变更追加和其他出资")),
-            (_("签了合同"), bound, _("已付、质保金和待付")),
+            (_("安排给项目"), allocated, _("立项的金额，加上变更追加和其他出资")),
+            (_("签了合同"), contracted, _("已付、质保金和待付")),
             (_("已经付出"), totals.paid, _("质保金%(sum)s另存", sum=totals.retention)),
         ],
         "sources": sources(made),
-        "returned": (_("没有用完，退回或结转"), back) if back else None,
+        "returned": (_("没有用完，退回或结转"), unspent) if unspent else None,
     }
 
 

@@ -44,22 +44,22 @@ DECLINED = N_("您提出的冲销被退回，%(code)s登记到账的%(amount)s�
 def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
     """Propose reversing the income entry that starts at posting `number`; nothing is posted until confirmed."""
     permit(by, "funds.propose_strike", cycle.place_id, cycle.path)
-    typed = queries.one(cycle.id, number)
-    require(typed.open is None, rules.OPEN_ALREADY, number=number)
-    if refused := queries.obstacle(cycle, typed):
+    entry = queries.one(cycle.id, number)
+    require(entry.open is None, rules.OPEN_ALREADY, number=number)
+    if refused := queries.obstacle(cycle, entry):
         raise refused
     require(reason.strip(), REASON_NEEDED)
-    first = typed.first.posting
+    first = entry.first.posting
     repaid = (
-        advance_actions.paid_back(first.subject_id, first.at, typed.amount)
+        advance_actions.paid_back(first.subject_id, first.at, entry.amount)
         if first.act == "reclaim" and not find_finding_code(first.id)
         else None
     )
-    made = Strike(
+    reversal = Strike(
         cycle_id=cycle.id,
         number=number,
-        last_number=typed.parts[-1].posting.number,
-        amount=typed.amount,
+        last_number=entry.parts[-1].posting.number,
+        amount=entry.amount,
         contract_id=repaid.id if repaid else None,
         reason=reason.strip(),
         proposed_by=by.id,
@@ -69,16 +69,16 @@ def propose(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
         confirmed=None,
         decided_reason=None,
     )
-    db.session.add(made)
+    db.session.add(reversal)
     db.session.flush()
     journal.write_audit_entry(
-        by, "funds.propose_strike", cycle.ref, now, posting=number, fen=typed.amount.fen
+        by, "funds.propose_strike", cycle.ref, now, posting=number, fen=entry.amount.fen
     )
-    if asked := queries.to_ask(made, typed.first.subject, now):
-        _tell(asked, TO_CONFIRM, cycle, typed, now)
+    if confirmers := queries.to_ask(reversal, entry.first.subject, now):
+        _tell(confirmers, TO_CONFIRM, cycle, entry, now)
     else:
-        admins = {one.person_id for one in people.holders(cycle.path, now, ("admin",))}
-        _tell({by.id, *admins}, NOBODY, cycle, typed, now)
+        admins = {holder.person_id for holder in people.holders(cycle.path, now, ("admin",))}
+        _tell({by.id, *admins}, NOBODY, cycle, entry, now)
 
 
 def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
@@ -87,44 +87,44 @@ def confirm(by: Actor, cycle: Cycle, number: int, now: datetime) -> None:
     If the entry recorded a repaid advance, that advance is owed again.
     """
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
-    typed = queries.one(cycle.id, number)
-    made = require_found(typed.open, rules.NOT_OPEN)
-    require(not queries.stands_aside(by.id, typed, now), HAS_INTEREST)
-    require(queries.may_confirm(by, cycle, typed, now), rules.OTHER_PERSON)
+    entry = queries.one(cycle.id, number)
+    reversal = require_found(entry.open, rules.NOT_OPEN)
+    require(not queries.stands_aside(by.id, entry, now), HAS_INTEREST)
+    require(queries.may_confirm(by, cycle, entry, now), rules.OTHER_PERSON)
     accounts.require_own_hand(by, now)
-    if refused := queries.obstacle(cycle, typed):
+    if refused := queries.obstacle(cycle, entry):
         raise refused
-    made.decided_by, made.decided_at, made.confirmed = by.id, now, True
+    reversal.decided_by, reversal.decided_at, reversal.confirmed = by.id, now, True
     db.session.flush()
-    _post(by, made, typed, now)
-    if made.contract_id is not None:
-        advance_actions.owe_again(made.contract_id, now)
-    _tell({made.proposed_by}, CONFIRMED, cycle, typed, now)
+    _post(by, reversal, entry, now)
+    if reversal.contract_id is not None:
+        advance_actions.owe_again(reversal.contract_id, now)
+    _tell({reversal.proposed_by}, CONFIRMED, cycle, entry, now)
 
 
-def _post(by: Actor, made: Strike, typed: Typed, now: datetime) -> None:
-    """Write the opposite ledger postings that reverse the income entry `typed`, and publish them.
+def _post(by: Actor, reversal: Strike, entry: Typed, now: datetime) -> None:
+    """Write the opposite ledger postings that reverse the income entry `entry`, and publish them.
 
     They are written last to first, so money passed to the treasury is back in the cycle's funds before it is taken
     out.
     """
-    names = people.names([made.proposed_by, by.id])
-    acts = [(act, list(parts)) for act, parts in groupby(typed.parts, lambda part: part.posting.act)]
+    names = people.names([reversal.proposed_by, by.id])
+    acts = [(act, list(parts)) for act, parts in groupby(entry.parts, lambda part: part.posting.act)]
     for act, parts in reversed(acts):
         subject, numbers = parts[0].subject, [part.posting.number for part in parts]
         moves = [Move(part.receives, part.gives, part.posting.amount, part.posting.id) for part in parts]
         amount = Money.sum(move.amount for move in moves)
         facts = {
             "confirmed_by": mark_person_name(names.get(by.id, "")),
-            "proposed_by": mark_person_name(names.get(made.proposed_by, "")),
-            "reason": mark_user_text(made.reason),
+            "proposed_by": mark_person_name(names.get(reversal.proposed_by, "")),
+            "reason": mark_user_text(reversal.reason),
             "struck": numbers,
         }
         text = STRUCK[act]
         if finding := find_finding_code(parts[0].posting.id):
             text, facts["finding"] = RECOVERY_STRUCK, finding
-        words = build_message(text, code=subject.code, amount=amount, number=numbers[0])
-        post(by, "strike", subject, moves, words, now, facts=facts)
+        message = build_message(text, code=subject.code, amount=amount, number=numbers[0])
+        post(by, "strike", subject, moves, message, now, facts=facts)
 
 
 def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) -> None:
@@ -132,18 +132,23 @@ def decline(by: Actor, cycle: Cycle, number: int, reason: str, now: datetime) ->
     remains valid.
     """
     permit(by, "funds.confirm_strike", cycle.place_id, cycle.path)
-    typed = queries.one(cycle.id, number)
-    made = require_found(typed.open, rules.NOT_OPEN)
-    require(queries.may_decline(by, cycle, typed, now), HAS_INTEREST)
+    entry = queries.one(cycle.id, number)
+    reversal = require_found(entry.open, rules.NOT_OPEN)
+    require(queries.may_decline(by, cycle, entry, now), HAS_INTEREST)
     require(reason.strip(), REASON_NEEDED)
-    made.decided_by, made.decided_at, made.confirmed, made.decided_reason = by.id, now, False, reason.strip()
+    reversal.decided_by, reversal.decided_at, reversal.confirmed, reversal.decided_reason = (
+        by.id,
+        now,
+        False,
+        reason.strip(),
+    )
     db.session.flush()
     journal.write_audit_entry(by, "funds.decline_strike", cycle.ref, now, posting=number)
-    _tell({made.proposed_by} - {by.id}, DECLINED, cycle, typed, now)
+    _tell({reversal.proposed_by} - {by.id}, DECLINED, cycle, entry, now)
 
 
-def _tell(whom: set[int], text: str, cycle: Cycle, typed: Typed, now: datetime) -> None:
-    """Notify the people in `whom` about the reversal of an income entry."""
-    page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.slug}/money/strikes/{typed.first.posting.number}"
-    words = build_message(text, code=typed.first.subject.code, amount=typed.amount)
-    inbox.send_notification(whom, words, page, now, at_once=text in (TO_CONFIRM, NOBODY))
+def _tell(recipients: set[int], text: str, cycle: Cycle, entry: Typed, now: datetime) -> None:
+    """Notify the people in `recipients` about the reversal of an income entry."""
+    page = f"/c/{cycle.code.rpartition('-')[0]}/{cycle.slug}/money/strikes/{entry.first.posting.number}"
+    message = build_message(text, code=entry.first.subject.code, amount=entry.amount)
+    inbox.send_notification(recipients, message, page, now, at_once=text in (TO_CONFIRM, NOBODY))

@@ -73,35 +73,35 @@ class Typed(NamedTuple):
     @property
     def open(self) -> Strike | None:
         """The proposed reversal of this ledger income entry that awaits confirmation, or None."""
-        return next((one for one in self.strikes if one.decided_at is None), None)
+        return next((reversal for reversal in self.strikes if reversal.decided_at is None), None)
 
     @property
     def is_struck(self) -> bool:
         """Whether this ledger income entry has been reversed as wrongly recorded."""
-        return any(one.confirmed for one in self.strikes)
+        return any(reversal.confirmed for reversal in self.strikes)
 
 
 def of_cycle(cycle_id: int) -> Sequence[Typed]:
     """Return a cycle's contribution, repaid advance and top-up entries, oldest first (two queries)."""
-    made: dict[int, Typed] = {}
+    entries: dict[int, Typed] = {}
     last: Typed | None = None
     for part in map(Part._make, db.session.execute(_parts(cycle_id))):
         if (part.posting.act, part.receives) in rules.TYPED:
-            last = made[part.posting.number] = Typed([part], [])
+            last = entries[part.posting.number] = Typed([part], [])
         elif last is not None and _follows(part, last):
             last.parts.append(part)
-    for strike in db.session.scalars(select(Strike).where(Strike.cycle_id == cycle_id).order_by(Strike.id)):
-        made[strike.number].strikes.append(strike)
-    return list(made.values())
+    for reversal in db.session.scalars(select(Strike).where(Strike.cycle_id == cycle_id).order_by(Strike.id)):
+        entries[reversal.number].strikes.append(reversal)
+    return list(entries.values())
 
 
-def _follows(part: Part, typed: Typed) -> bool:
-    """Return whether the ledger posting `part` belongs to the income entry `typed`: the next posting of the same
+def _follows(part: Part, entry: Typed) -> bool:
+    """Return whether the ledger posting `part` belongs to the income entry `entry`: the next posting of the same
     repayment of an advance.
     """
-    first, before, this = typed.first.posting, typed.parts[-1].posting, part.posting
-    next_ = before.act == "reclaim" and (this.number, this.at) == (before.number + 1, before.at)
-    return next_ and (this.act == "reclaim" or (part.gives, this.amount) == ("pool", first.amount))
+    first, previous, current = entry.first.posting, entry.parts[-1].posting, part.posting
+    is_next = previous.act == "reclaim" and (current.number, current.at) == (previous.number + 1, previous.at)
+    return is_next and (current.act == "reclaim" or (part.gives, current.amount) == ("pool", first.amount))
 
 
 def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
@@ -111,10 +111,10 @@ def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
     pledge number, document or bank reference).
     """
     debit, credit = get_alias(LedgerAccount, "debit"), get_alias(LedgerAccount, "credit")
-    paper = func.coalesce(TopUp.document, PledgeMove.reference)
+    reference = func.coalesce(TopUp.document, PledgeMove.reference)
     acts = [*(act for act, _ in rules.TYPED), "return"]
     return (
-        select(Posting, credit.kind, debit.kind, SHOWN, SubjectRow, Project.title, Pledge.number, paper)
+        select(Posting, credit.kind, debit.kind, SHOWN, SubjectRow, Project.title, Pledge.number, reference)
         .join(debit, debit.id == Posting.debit_id)
         .join(credit, credit.id == Posting.credit_id)
         .join(SubjectRow, SubjectRow.id == Posting.subject_id)
@@ -130,7 +130,8 @@ def _parts(cycle_id: int) -> Select[*tuple[Any, ...]]:
 def one(cycle_id: int, number: int) -> Typed:
     """Return the income entry that starts at posting `number`. Raises `Refused` (404) if there is none."""
     return require_found(
-        next((t for t in of_cycle(cycle_id) if t.first.posting.number == number), None), rules.NO_ENTRY
+        next((entry for entry in of_cycle(cycle_id) if entry.first.posting.number == number), None),
+        rules.NO_ENTRY,
     )
 
 
@@ -152,14 +153,14 @@ def stands_aside(person_id: int, typed: Typed, now: datetime) -> bool:
     return _stands_aside(person_id, typed.open, typed.first.subject, now)
 
 
-def _stands_aside(person_id: int, made: Strike, project: SubjectRow, now: datetime) -> bool:
+def _stands_aside(person_id: int, reversal: Strike, project: SubjectRow, now: datetime) -> bool:
     """Return whether a person is recused from the project or has a conflict of interest with the reversal's
     contractor.
     """
     if person_id in asked_queries.list_recused_people(project.id):
         return True
-    owing = db.session.get(Contract, made.contract_id) if made.contract_id else None
-    return owing is not None and is_tied(person_id, owing.contractor_id, now)
+    contract = db.session.get(Contract, reversal.contract_id) if reversal.contract_id else None
+    return contract is not None and is_tied(person_id, contract.contractor_id, now)
 
 
 def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
@@ -167,18 +168,20 @@ def to_ask(made: Strike, about: SubjectRow, now: datetime) -> set[int]:
 
     These are finance staff and officers, or district staff for a top-up or if none of the others is eligible.
     """
-    near = set(_free(made, about, NEAREST, now)) if about.kind == "project" else set()
-    return near or set(_free(made, about, ("district",), now))
+    local_confirmers = set(_free(made, about, NEAREST, now)) if about.kind == "project" else set()
+    return local_confirmers or set(_free(made, about, ("district",), now))
 
 
-def _free(made: Strike, about: SubjectRow, roles: Sequence[str], now: datetime) -> Iterator[int]:
+def _free(reversal: Strike, subject: SubjectRow, roles: Sequence[str], now: datetime) -> Iterator[int]:
     """Yield the ids of the people with these roles who may confirm a ledger entry's reversal: not its proposer, a
     recused person or an administrator.
     """
-    for one in {held.person_id for held in people.holders(about.path, now, roles)} - {made.proposed_by}:
-        aside = about.kind == "project" and _stands_aside(one, made, about, now)
-        if not aside and not administers(one, now):
-            yield one
+    for person_id in {holder.person_id for holder in people.holders(subject.path, now, roles)} - {
+        reversal.proposed_by
+    }:
+        has_conflict = subject.kind == "project" and _stands_aside(person_id, reversal, subject, now)
+        if not has_conflict and not administers(person_id, now):
+            yield person_id
 
 
 def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
@@ -186,14 +189,16 @@ def is_asked(actor: Actor, strike_id: int, now: datetime) -> bool:
 
     The caller has already checked that it is in their area and was proposed by someone else.
     """
-    its = and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number)
+    first_posting = and_(Posting.cycle_id == Strike.cycle_id, Posting.number == Strike.number)
     query = (
-        select(Strike, SubjectRow).join(Posting, its).join(SubjectRow, SubjectRow.id == Posting.subject_id)
+        select(Strike, SubjectRow)
+        .join(Posting, first_posting)
+        .join(SubjectRow, SubjectRow.id == Posting.subject_id)
     )
-    made, project = db.session.execute(query.where(Strike.id == strike_id)).one()
-    near = actor.holds(frozenset(NEAREST), project.path)
-    turn = near or next(_free(made, project, NEAREST, now), None) is None
-    return turn and not _stands_aside(actor.id, made, project, now)
+    reversal, project = db.session.execute(query.where(Strike.id == strike_id)).one()
+    is_local = actor.holds(frozenset(NEAREST), project.path)
+    is_responsible = is_local or next(_free(reversal, project, NEAREST, now), None) is None
+    return is_responsible and not _stands_aside(actor.id, reversal, project, now)
 
 
 def may_decline(by: Actor | None, cycle: Cycle, typed: Typed, now: datetime) -> bool:
@@ -221,10 +226,10 @@ def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
 
     These resemble a bank line that is not matched to any posting, however that line was explained.
     """
-    those = [typed for typed in entries if typed.is_struck or typed.open]
-    if not those:
+    disputed = [entry for entry in entries if entry.is_struck or entry.open]
+    if not disputed:
         return set()
-    days = [typed.first.posting.at.astimezone(ZONE).date() for typed in those]
+    days = [entry.first.posting.at.astimezone(ZONE).date() for entry in disputed]
     accounts = select(PayingAccount.id).where(PayingAccount.path.in_(people.list_ancestor_paths(cycle.path)))
     posted = exists().where(
         BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None), BankMatch.posting_id.is_not(None)
@@ -232,14 +237,14 @@ def gainsaid(cycle: Cycle, entries: Sequence[Typed]) -> set[int]:
     query = select(BankLine).where(
         BankLine.account_id.in_(accounts),
         BankLine.booked_on.between(min(days) - rules.NEAR, max(days) + rules.NEAR),
-        BankLine.amount.in_([typed.amount for typed in those]),
+        BankLine.amount.in_([entry.amount for entry in disputed]),
         ~posted,
     )
     lines = db.session.scalars(query).all()
     return {
-        typed.first.posting.number
-        for typed in those
-        if any(may_be(line, typed.amount, typed.first.posting.at) for line in lines)
+        entry.first.posting.number
+        for entry in disputed
+        if any(may_be(line, entry.amount, entry.first.posting.at) for line in lines)
     }
 
 

@@ -17,20 +17,20 @@ from micro_projects.kernel.money import Money
 def is_not_reversed() -> ColumnElement[bool]:
     """Return a SQL condition that a `Posting` is neither reversed nor itself a reversal."""
     counter = get_alias(Posting, "counter")
-    struck = exists().where(counter.act == "strike", counter.voucher_id == Posting.id)
-    return (Posting.act != "strike") & ~struck.correlate_except(counter)
+    is_reversed = exists().where(counter.act == "strike", counter.voucher_id == Posting.id)
+    return (Posting.act != "strike") & ~is_reversed.correlate_except(counter)
 
 
 def unstruck(act: Any, voucher_id: Any) -> ColumnElement[bool]:
     """Return a SQL condition that the posting for a voucher (pledge movement or top-up) is not reversed."""
     posted, counter = get_alias(Posting, "posted"), get_alias(Posting, "counter")
-    struck = exists().where(
+    is_reversed = exists().where(
         posted.act == act,
         posted.voucher_id == voucher_id,
         counter.act == "strike",
         counter.voucher_id == posted.id,
     )
-    return ~struck.correlate_except(posted, counter)
+    return ~is_reversed.correlate_except(posted, counter)
 
 
 def select_struck() -> Select[Money, datetime]:

@@ -32,8 +32,10 @@ from micro_projects.web.optimistic_lock import record_version, require_unchanged
 def strikes(place: str, year: Slug) -> Any:
     """List a cycle's reversible and reversed income entries, newest first, optionally for one project."""
     community, cycle = places.place(place), cycles.cycle(place, year)
-    about = request.args.get("project", "")
-    entries = [one for one in queries.of_cycle(cycle.id) if about in ("", one.first.subject.code)][::-1]
+    project_code = request.args.get("project", "")
+    entries = [
+        entry for entry in queries.of_cycle(cycle.id) if project_code in ("", entry.first.subject.code)
+    ][::-1]
     return render_template(
         "execution/funds/strikes.html",
         trail=build_breadcrumbs(community, year),
@@ -48,29 +50,29 @@ def strikes(place: str, year: Slug) -> Any:
 @allow("funds.read")
 def strike(place: str, year: Slug, number: int) -> Any:
     """Show an income entry, its reversal status and the actions open to the viewer."""
-    cycle, who = cycles.cycle(place, year), get_actor_or_none()
-    typed = queries.one(cycle.id, number)
-    decides = may(who, "funds.confirm_strike", cycle.place_id, cycle.path)
+    cycle, actor = cycles.cycle(place, year), get_actor_or_none()
+    entry = queries.one(cycle.id, number)
+    decides = may(actor, "funds.confirm_strike", cycle.place_id, cycle.path)
     return render_template(
         "execution/funds/strike.html",
         trail=_trail(place, year),
         of={"place": place, "year": year, "number": number},
-        typed=typed,
-        gainsaid=queries.gainsaid(cycle, [typed]),
-        obstacle=format_refusal_lines(queries.obstacle(cycle, typed))
-        if decides and not typed.is_struck
+        typed=entry,
+        gainsaid=queries.gainsaid(cycle, [entry]),
+        obstacle=format_refusal_lines(queries.obstacle(cycle, entry))
+        if decides and not entry.is_struck
         else (),
-        proposes=may(who, "funds.propose_strike", cycle.place_id, cycle.path),
-        confirms=queries.may_confirm(who, cycle, typed, context.now()) and "admin" not in get_actor().roles,
-        declines=queries.may_decline(who, cycle, typed, context.now()),
+        proposes=may(actor, "funds.propose_strike", cycle.place_id, cycle.path),
+        confirms=queries.may_confirm(actor, cycle, entry, context.now()) and "admin" not in get_actor().roles,
+        declines=queries.may_decline(actor, cycle, entry, context.now()),
         acts=ACT_WORDS,
     )
 
 
 def _trail(place: str, year: Slug) -> list[tuple[str, str]]:
     """Return the breadcrumbs for the income reversal pages."""
-    here = (_("记错了怎么办"), url_for("funds.strikes", place=place, year=year))
-    return [*build_breadcrumbs(places.place(place), year), here]
+    crumb = (_("记错了怎么办"), url_for("funds.strikes", place=place, year=year))
+    return [*build_breadcrumbs(places.place(place), year), crumb]
 
 
 def _answer(
@@ -79,35 +81,35 @@ def _answer(
     number: int,
     act: str,
     form: Form,
-    do: Callable[[Cycle, datetime], Any],
-    **words: Any,
+    action: Callable[[Cycle, datetime], Any],
+    **page_context: Any,
 ) -> Any:
     """Show or process a form about reversing the ledger income entry `number`, after checking the permission `act`.
 
-    `do` runs on a valid POST, unless another reversal was proposed after the page was shown.
+    `action` runs on a valid POST, unless another reversal was proposed after the page was shown.
     """
     cycle = cycles.cycle(place, year)
     require(may(get_actor(), act, cycle.place_id, cycle.path), NOT_ALLOWED)
-    typed = queries.one(cycle.id, number)
-    require(typed.open or act == "funds.propose_strike", rules.NOT_OPEN)
-    record_version(len(typed.strikes))
+    entry = queries.one(cycle.id, number)
+    require(entry.open or act == "funds.propose_strike", rules.NOT_OPEN)
+    record_version(len(entry.strikes))
 
-    def as_shown(now: datetime) -> None:
+    def run_if_unchanged(now: datetime) -> None:
         """Run the form's command on a ledger income entry, unless a reversal of the entry was proposed after the
         page was loaded.
         """
         require_unchanged(len(queries.one(cycle.id, number).strikes))
-        do(cycle, now)
+        action(cycle, now)
 
     return answer(
         form,
-        as_shown,
+        run_if_unchanged,
         url_for("funds.strike", place=place, year=year, number=number),
         template="execution/funds/strike_form.html",
         trail=_trail(place, year),
-        typed=typed,
+        typed=entry,
         acts=ACT_WORDS,
-        **words,
+        **page_context,
     )
 
 

@@ -58,19 +58,19 @@ def confirm(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     journal.apply_transition(
         row, top_up_rules.MACHINE, "confirm", by=by, at=now, cycle=cycle.id, fen=row.amount.fen
     )
-    known = {"amount": row.amount, "document": row.document, "reason": row.reason}
+    params = {"amount": row.amount, "document": row.document, "reason": row.reason}
     facts = {
         "offices": [row.office, row.decided_office],
         "reason": row.reason,
         "reference": row.document,
     }
-    words = build_message(POSTED, year=cycle.year, **known)
+    message = build_message(POSTED, year=cycle.year, **params)
     post(
         by,
         "top_up",
         cycle.subject,
         [("grant", "pool", row.amount)],
-        words,
+        message,
         now,
         facts=facts,
         voucher_id=row.id,
@@ -83,5 +83,5 @@ def decline(by: Actor, cycle: Cycle, row: TopUp, now: datetime) -> None:
     top_up_rules.MACHINE.target(row.state, "decline")
     row.decided_by = by.id
     journal.apply_transition(row, top_up_rules.MACHINE, "decline", by=by, at=now, cycle=cycle.id)
-    words = build_message(notifications.TOP_UP_DECLINED, document=row.document)
-    notifications.sent_back(by, row.recorded_by, words, cycle, f"top-ups/{row.number}", now, row.office)
+    message = build_message(notifications.TOP_UP_DECLINED, document=row.document)
+    notifications.sent_back(by, row.recorded_by, message, cycle, f"top-ups/{row.number}", now, row.office)

@@ -70,7 +70,7 @@ def to_confirm() -> Sequence[tuple[Waiting, Strike | None]]:
 @built_once
 def _to_confirm() -> Executable:
     """Build the query for top-ups that await confirmation, or whose proposed reversal does."""
-    doubted = (
+    being_reversed = (
         select(Posting.voucher_id.label("top_up_id"), Strike.id.label("strike_id"))
         .select_from(Strike)
         .join(Posting, (Posting.cycle_id == Strike.cycle_id) & (Posting.number == Strike.number))
@@ -79,13 +79,15 @@ def _to_confirm() -> Executable:
         )  # concat("") makes the query start from the reversals rather than the ledger.
     )
     recorded = select(TopUp.id, null()).join(Cycle, Cycle.id == TopUp.cycle_id)
-    both = union_all(doubted, recorded.where(TopUp.state == "recorded", Cycle.state == "open")).subquery()
+    pending = union_all(
+        being_reversed, recorded.where(TopUp.state == "recorded", Cycle.state == "open")
+    ).subquery()
     return (
         select(TopUp, SubjectRow.code, SubjectRow.path, Cycle.year, Strike)
-        .select_from(both)
-        .join(TopUp, TopUp.id == both.c.top_up_id)
+        .select_from(pending)
+        .join(TopUp, TopUp.id == pending.c.top_up_id)
         .join(SubjectRow, SubjectRow.id == TopUp.cycle_id)
         .join(Cycle, Cycle.id == TopUp.cycle_id)
-        .outerjoin(Strike, Strike.id == both.c.strike_id)
+        .outerjoin(Strike, Strike.id == pending.c.strike_id)
         .order_by(TopUp.id)
     )

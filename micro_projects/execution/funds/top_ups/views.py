@@ -32,14 +32,14 @@ def new_top_up(place: str, year: Slug) -> Any:
     community, cycle, form = places.place(place), cycles.cycle(place, year), RecordTopUp()
     require(may(get_actor(), "funds.record_top_up", cycle.place_id, cycle.path), NOT_ALLOWED)
 
-    def do(now: Any) -> int:
+    def record_top_up(now: Any) -> int:
         """Record the submitted top-up and return its number."""
         amount, document = form.amount.data or ZERO, form.document.data or ""
         return top_up_actions.record(get_actor(), cycle, amount, document, form.reason.data or "", now).number
 
     return answer(
         form,
-        do,
+        record_top_up,
         url_for("funds.money", place=place, year=year),
         then=lambda number: url_for("funds.top_up", place=place, year=year, number=number),
         title=_("登记%(cycle)s的追加拨款", cycle=format_period(year)),
@@ -54,8 +54,8 @@ def new_top_up(place: str, year: Slug) -> Any:
 def top_up(place: str, year: Slug, number: int) -> Any:
     """Show a top-up; until it is posted, only district and finance staff can see it."""
     community, cycle = places.place(place), cycles.cycle(place, year)
-    row, works = queries.one(cycle.id, number), _works(cycle)
-    require(works or row.state == "posted", rules.NO_TOP_UP)
+    row, is_staff = queries.one(cycle.id, number), _works(cycle)
+    require(is_staff or row.state == "posted", rules.NO_TOP_UP)
     return render_template(
         "execution/funds/top_up.html",
         trail=build_breadcrumbs(community, year),
@@ -63,9 +63,9 @@ def top_up(place: str, year: Slug, number: int) -> Any:
         cycle=cycle,
         row=row,
         struck=row.state == "posted" and row not in queries.posted(cycle.id),
-        works=works,
-        own=works and get_actor().id == row.recorded_by,
-        confirms=works and offices.may_confirm(get_actor(), cycle.path, row.office, row.recorded_by),
+        works=is_staff,
+        own=is_staff and get_actor().id == row.recorded_by,
+        confirms=is_staff and offices.may_confirm(get_actor(), cycle.path, row.office, row.recorded_by),
         states=rules.STATES,
         offices=offices.OFFICES,
     )

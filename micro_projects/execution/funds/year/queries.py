@@ -25,8 +25,8 @@ from micro_projects.web.formatting import ZONE
 
 def load_year_totals(place_id: int, year: int) -> Totals:
     """Return the totals of a community's year, all batches together, in one query."""
-    found = _load_totals((SubjectRow.place_id == place_id) & (Cycle.year == year))
-    return found.get((place_id, year)) or compute_totals(add_up(()))
+    totals = _load_totals((SubjectRow.place_id == place_id) & (Cycle.year == year))
+    return totals.get((place_id, year)) or compute_totals(add_up(()))
 
 
 def load_totals_by_year(place_ids: Sequence[int]) -> dict[tuple[int, int], Totals]:
@@ -48,10 +48,10 @@ def _load_totals(condition: ColumnElement[bool]) -> dict[tuple[int, int], Totals
         .where(SubjectRow.kind == Cycle.KIND, condition)
         .group_by(*keys)
     )
-    moved: defaultdict[tuple[int, int], list[Moved]] = defaultdict(list)
-    for place_id, year, act, gives, receives, amount in db.session.execute(query):
-        moved[place_id, year].append(Moved("", act, gives, receives, amount.fen))
-    return {key: compute_totals(add_up(rows)) for key, rows in moved.items()}
+    flows: defaultdict[tuple[int, int], list[Moved]] = defaultdict(list)
+    for place_id, year, act, source, destination, amount in db.session.execute(query):
+        flows[place_id, year].append(Moved("", act, source, destination, amount.fen))
+    return {key: compute_totals(add_up(rows)) for key, rows in flows.items()}
 
 
 def list_other_batches(cycle_id: int) -> Sequence[Cycle]:

@@ -26,7 +26,7 @@ def year_budget(place: str, year: int) -> Any:
     community = places.community(place)
     batches = cycles.list_batches(community.id, year)
     require(batches, NO_CYCLE)
-    finished = all(one.state in ("ended", "dropped") for one in batches)
+    finished = all(batch.state in ("ended", "dropped") for batch in batches)
     may_close = finished and may(get_actor_or_none(), "funds.close_year_early", community.id, community.path)
     return render_template(
         "execution/funds/year.html",
@@ -35,7 +35,7 @@ def year_budget(place: str, year: int) -> Any:
         batches=batches,
         may_close=may_close and bool(queries.list_closable(None, batches[0].id)),
         states=STATES,
-        by_batch=load_totals([one.id for one in batches]),
+        by_batch=load_totals([batch.id for batch in batches]),
         totals=queries.load_year_totals(community.id, year),
     )
 

@@ -36,20 +36,26 @@ class NearCap(NamedTuple):
 
 def near_cap(paths: Sequence[str], by_cycle: dict[int, Pack]) -> list[NearCap]:
     """Return proposals estimated at 97–100% of their cap that have a similarly titled proposal in the same cycle."""
-    caps = {(kind, cap) for pack in by_cycle.values() for kind, cap in pack.caps.items()}
-    found: dict[str, NearCap] = {}
+    caps = {(kind, cap) for ruleset in by_cycle.values() for kind, cap in ruleset.caps.items()}
+    flagged: dict[str, NearCap] = {}
     pairs = _pairs(paths, caps=tuple(sorted(caps)), whole=is_district(paths))
-    for p, code, title in db.session.execute(*pairs):
-        if p.cycle_id not in by_cycle or not rules.titles_alike(p.title, title):
+    for proposal, code, title in db.session.execute(*pairs):
+        if proposal.cycle_id not in by_cycle or not rules.titles_alike(proposal.title, title):
             continue
-        cap = by_cycle[p.cycle_id].cap(p.kind)
-        if rules.near_cap(p.estimate, cap):
-            others = f"{found[p.code].others}、{code}" if p.code in found else code
-            url = f"/proposals/{p.code}"
-            found[p.code] = NearCap(
-                p.code, p.title, url, p.estimate, cap, rules.percent(p.estimate, cap), others
+        cap = by_cycle[proposal.cycle_id].cap(proposal.kind)
+        if rules.near_cap(proposal.estimate, cap):
+            others = f"{flagged[proposal.code].others}、{code}" if proposal.code in flagged else code
+            url = f"/proposals/{proposal.code}"
+            flagged[proposal.code] = NearCap(
+                proposal.code,
+                proposal.title,
+                url,
+                proposal.estimate,
+                cap,
+                rules.percent(proposal.estimate, cap),
+                others,
             )
-    return list(found.values())
+    return list(flagged.values())
 
 
 @built_once
@@ -65,17 +71,23 @@ def _pairs(below: Sequence[str], *, caps: tuple[tuple[str, int], ...], whole: bo
         )
         for kind, cap in caps
     ]
-    dear = select(Proposal.id).where(or_(false(), *near))  # filter first, or every pair in a cycle is read
+    near_cap_ids = select(Proposal.id).where(
+        or_(false(), *near)
+    )  # filter first, or every pair in a cycle is read
     if not whole:
-        dear = dear.join(SubjectRow, SubjectRow.id == Proposal.id).where(subjects("proposal", below, whole))
-    other, its = get_alias(Proposal, "other"), get_alias(SubjectRow, "its")
-    same = and_(its.cycle_id == SubjectRow.cycle_id, its.id != SubjectRow.id)
+        near_cap_ids = near_cap_ids.join(SubjectRow, SubjectRow.id == Proposal.id).where(
+            subjects("proposal", below, whole)
+        )
+    other, other_subject = get_alias(Proposal, "other"), get_alias(SubjectRow, "its")
+    same_cycle = and_(other_subject.cycle_id == SubjectRow.cycle_id, other_subject.id != SubjectRow.id)
     return (
-        select(Proposal, its.code, other.title)
+        select(Proposal, other_subject.code, other.title)
         .join(SubjectRow, SubjectRow.id == Proposal.id)
-        .join(its, same)
-        .join(other, and_(other.id == its.id, other.kind == Proposal.kind, other.number.is_not(None)))
-        .where(within(SubjectRow.path, below), Proposal.number.is_not(None), Proposal.id.in_(dear))
+        .join(other_subject, same_cycle)
+        .join(
+            other, and_(other.id == other_subject.id, other.kind == Proposal.kind, other.number.is_not(None))
+        )
+        .where(within(SubjectRow.path, below), Proposal.number.is_not(None), Proposal.id.in_(near_cap_ids))
         .where(Proposal.state.not_in(GONE), other.state.not_in(GONE))
         .order_by(Proposal.id.desc(), other.id)
     )

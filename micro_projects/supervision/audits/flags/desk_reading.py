@@ -30,7 +30,7 @@ REPORT = "conduct.report"
 
 def audited(by: Actor) -> list[str]:
     """Return the paths of the areas in which the actor is an auditor."""
-    return sorted({h.path for h in by.holdings if h.role == "auditor"})
+    return sorted({holding.path for holding in by.holdings if holding.role == "auditor"})
 
 
 def outermost(paths: Sequence[str]) -> list[str]:
@@ -42,9 +42,13 @@ def narrower(paths: Sequence[str]) -> list[Place]:
     """Return the areas offered for narrowing the auditor's dashboard: each of several `paths`, or the children (not
     grids) of a single one.
     """
-    every = places.below(paths, grids=False)
-    own = [place for place in every if place.path in paths]
-    return own if len(own) > 1 else [place for place in every if own and place.parent_id == own[0].id]
+    areas = places.below(paths, grids=False)
+    own_areas = [place for place in areas if place.path in paths]
+    return (
+        own_areas
+        if len(own_areas) > 1
+        else [place for place in areas if own_areas and place.parent_id == own_areas[0].id]
+    )
 
 
 def place_audited(by: Actor) -> Place:

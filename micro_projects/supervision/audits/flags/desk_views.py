@@ -47,21 +47,25 @@ def desk() -> Any:
     paths, areas = selection.paths, places.below(desk_reading.audited(get_actor()), grids=False)
     selection.form.place.choices = [
         SelectChoice("", _("全部")),
-        *(SelectChoice(one.code, f"{get_place_name(one)} {one.code}") for one in areas),
+        *(SelectChoice(area.code, f"{get_place_name(area)} {area.code}") for area in areas),
     ]
-    looked = flags.looked(paths, now(), selection.period)
-    findings = [one for path in paths for one in finding_queries.below(path, MOST_OPEN, open_only=True)]
+    results = flags.looked(paths, now(), selection.period)
+    findings = [
+        finding for path in paths for finding in finding_queries.below(path, MOST_OPEN, open_only=True)
+    ]
     return render_template(
         "supervision/audits/flags/desk.html",
         **selection.context,
         chosen=selection.place,
         form=selection.form,
-        flags=looked.flags,
-        entries=attach_notes(looked.flags, get_actor()),
-        cached_at=looked.cached_at,
+        flags=results.flags,
+        entries=attach_notes(results.flags, get_actor()),
+        cached_at=results.cached_at,
         most=flag_rules.MOST,
-        quiet=[_(flag.check.name) for flag in looked.flags if not flag.rows],
-        audits=[one for path in paths for one in queries.listed(path, 0, MOST_OPEN, running=True)],
+        quiet=[_(flag.check.name) for flag in results.flags if not flag.rows],
+        audits=[
+            audit_row for path in paths for audit_row in queries.listed(path, 0, MOST_OPEN, running=True)
+        ],
         audit_states=STATES,
         audit_tones=TONES,
         findings=findings,
@@ -79,32 +83,36 @@ def journal() -> Any:
     """Show the filtered audit trail of the user's audited areas, newest first."""
     form = forms.Filter(request.args)
     form.validate()
-    asked = {name: form[name].data for name in ("act", "code") if form[name].data and not form[name].errors}
+    filters = {name: form[name].data for name in ("act", "code") if form[name].data and not form[name].errors}
     rows = desk_reading.journal(
         desk_reading.audited(get_actor()),
         paging.after_id(),
         paging.SIZE + 1,
-        **asked,
+        **filters,
         since=_midnight(form.since.data),
         until=_midnight(form.until.data, 1),
     )
-    kept = {k: v for k, v in request.args.items() if k in ("act", "code", "since", "until") and v}
-    shown = paging.page(rows, lambda row: row.id)
+    url_args = {
+        key: value
+        for key, value in request.args.items()
+        if key in ("act", "code", "since", "until") and value
+    }
+    page = paging.page(rows, lambda row: row.id)
     return render_template(
         "supervision/audits/flags/journal.html",
         form=form,
-        page=shown,
-        kept=kept,
+        page=page,
+        kept=url_args,
         after=paging.after(),
         words=acts.WORDS,
     )
 
 
-def _midnight(day: date | None, plus: int = 0) -> datetime | None:
-    """Return local midnight `plus` days after `day`, or None if the day is missing or out of range."""
+def _midnight(day: date | None, days_later: int = 0) -> datetime | None:
+    """Return local midnight `days_later` days after `day`, or None if the day is missing or out of range."""
     if day is None or not date(2000, 1, 1) <= day <= date(9000, 1, 1):
         return None
-    return midnight(day, ZONE, plus)
+    return midnight(day, ZONE, days_later)
 
 
 @bp.get("/audit/journal/<int:number>")
@@ -133,18 +141,18 @@ def unmask(number: int) -> Any:
     """Reveal the real name of an audit-trail entry's actor, in this response only, and record the access."""
     form = forms.Unmask()
 
-    def look(at: datetime) -> str:
+    def reveal_name(at: datetime) -> str:
         """Record the unmasking and return the actor's real name."""
         line = desk_reading.line(desk_reading.audited(get_actor()), number)
-        person, where = (
+        person, place = (
             require_found(line.person_id, rules.NO_PERSON),
             desk_reading.place_of(line, get_actor()),
         )
-        return unmask_actions.unmask_person(get_actor(), where, person, form.reason.data, at)
+        return unmask_actions.unmask_person(get_actor(), place, person, form.reason.data, at)
 
     return handle_form(
         form,
-        look,
+        reveal_name,
         lambda refused: _entry(number, form, extra=format_refusal_lines(refused)),
         lambda name: make_response(_entry(number, form, name=name)),
         within=begin_write,
@@ -161,7 +169,7 @@ def hidden_files() -> Any:
 def _hidden_files(refused: Refused | None = None, status: int = 200) -> Any:
     """Return the list of non-public files with any error, and the HTTP status."""
     paths = desk_reading.audited(get_actor())
-    handled = [h.path for h in get_actor().bound_by if h.role in rules.HANDLES]
+    handled = [holding.path for holding in get_actor().bound_by if holding.role in rules.HANDLES]
     rows = desk_reading.hidden_files(paths, paging.after_id(), paging.SIZE + 1, handled=handled)
     page = render_template(
         "supervision/audits/flags/hidden_files.html",

@@ -45,5 +45,5 @@ def compute_key(row: Any) -> str:
             evidence += [f"{party.role} {party.id}" for party in row.parties[:1]]
     else:
         evidence = [getattr(row, name, "") for name in _EVIDENCE]
-    parts = [*sorted(list_codes(row)), *(str(getattr(one, "fen", one)) for one in evidence)]
+    parts = [*sorted(list_codes(row)), *(str(getattr(value, "fen", value)) for value in evidence)]
     return sha256("\n".join(parts).encode()).hexdigest()[:24]

@@ -67,15 +67,15 @@ def show_flag(flag: str) -> Any:
     if all(check.code != flag for check in shown.CHECKS):
         abort(404)
     selection, form = read_selection(), ExaminationForm()
-    looked = shown.looked(selection.paths, now(), selection.period, only=flag)
-    entries = attach_notes(looked.flags, get_actor())[flag]
+    results = shown.looked(selection.paths, now(), selection.period, only=flag)
+    entries = attach_notes(results.flags, get_actor())[flag]
     if request.method == "POST" or "lead" in request.args:
-        entry = next((one for one in entries if one.key == request.args.get("lead")), None)
-        return _examine_lead(require_found(entry, CHANGED), looked, selection, form)
+        entry = next((candidate for candidate in entries if candidate.key == request.args.get("lead")), None)
+        return _examine_lead(require_found(entry, CHANGED), results, selection, form)
     start = max(paging.after_id(), 0)
     return render_template(
         "supervision/audits/flags/flag.html",
-        check=looked.flags[0].check,
+        check=results.flags[0].check,
         entries=entries,
         start=start,
         end=start + paging.SIZE,
@@ -83,15 +83,19 @@ def show_flag(flag: str) -> Any:
     )
 
 
-def _examine_lead(entry: Entry, looked: shown.Looked, selection: Selection, form: ExaminationForm) -> Any:
+def _examine_lead(entry: Entry, results: shown.Looked, selection: Selection, form: ExaminationForm) -> Any:
     """Show a row with its evidence and notes, or save a note."""
-    check = looked.flags[0].check
-    subjects = {code: looked.subjects.get(code) for code in list_codes(entry.row)}
+    check = results.flags[0].check
+    subjects = {code: results.subjects.get(code) for code in list_codes(entry.row)}
 
-    def save(at: datetime) -> None:
+    def save_note(at: datetime) -> None:
         """File the note under the row's first area within the selection."""
-        own = (one.path for one in subjects.values() if one and one.path.startswith(tuple(selection.paths)))
-        place = places.below([next(own, selection.paths[0])], grids=False)[0]
+        subject_paths = (
+            subject.path
+            for subject in subjects.values()
+            if subject and subject.path.startswith(tuple(selection.paths))
+        )
+        place = places.below([next(subject_paths, selection.paths[0])], grids=False)[0]
         examination_actions.record_examination(
             get_actor(),
             place,
@@ -114,4 +118,4 @@ def _examine_lead(entry: Entry, looked: shown.Looked, selection: Selection, form
             **selection.context,
         )
 
-    return handle_form(form, save, render, url_for("audits.desk", **selection.args))
+    return handle_form(form, save_note, render, url_for("audits.desk", **selection.args))

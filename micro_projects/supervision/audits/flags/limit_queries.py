@@ -28,15 +28,15 @@ _ENDED = sorted(set(MACHINE.finals) - {"approved"})
 
 def list_splits(paths: Sequence[str], packs: Mapping[int, Pack]) -> list[LimitSplit]:
     """Return the possible splits in these areas, largest first. `packs` holds the rules of their cycles."""
-    if all(pack.procedure == "standard" for pack in packs.values()):
+    if all(ruleset.procedure == "standard" for ruleset in packs.values()):
         return []
-    found = {
+    splits = {
         split.codes: split
         for parts in _load_parts(within(SubjectRow.path, paths))
         for part in parts
         if (split := find_split(part, parts))
     }
-    return sorted(found.values(), key=lambda split: split.total, reverse=True)
+    return sorted(splits.values(), key=lambda split: split.total, reverse=True)
 
 
 def render_split_warning(proposal: Proposal, actor: Actor | None, now: datetime) -> str:
@@ -76,8 +76,10 @@ def _load_parts(*conditions: ColumnElement[bool]) -> list[list[Part]]:
         .order_by(Proposal.id.desc())
     )
     groups: dict[tuple[int, int], list[Part]] = {}
-    for one, cycle, location, priced in db.session.execute(query):
+    for proposal, cycle, location, priced in db.session.execute(query):
         limit = Money(cycle.pack.simplified_limit)
-        part = Part(one.code, one.title, one.author_id, location, priced or one.estimate, limit)
-        groups.setdefault((one.place_id, cycle.year), []).append(part)
+        part = Part(
+            proposal.code, proposal.title, proposal.author_id, location, priced or proposal.estimate, limit
+        )
+        groups.setdefault((proposal.place_id, cycle.year), []).append(part)
     return list(groups.values())

@@ -34,15 +34,15 @@ class LimitSplit(NamedTuple):
 def find_split(part: Part, same_year: Sequence[Part]) -> LimitSplit | None:
     """Return `part` with the proposals related to it, if together they exceed its limit."""
     parts = sorted(other for other in same_year if other == part or _are_related(part, other))
-    total = Money.sum(one.cost for one in parts)
+    total = Money.sum(related.cost for related in parts)
     if len(parts) < 2 or total <= part.limit:
         return None
-    codes = ", ".join(one.code for one in parts)
+    codes = ", ".join(related.code for related in parts)
     return LimitSplit(part.title, f"/proposals/{part.code}", codes, total, part.limit, parts)
 
 
-def _are_related(one: Part, other: Part) -> bool:
+def _are_related(part: Part, other: Part) -> bool:
     """Return whether two proposals have the same author and location, or similar titles."""
-    return (one.author_id, one.location) == (other.author_id, other.location) or titles_alike(
-        one.title, other.title
+    return (part.author_id, part.location) == (other.author_id, other.location) or titles_alike(
+        part.title, other.title
     )

@@ -65,28 +65,28 @@ class Money(NamedTuple):
 def money(paths: Sequence[str], now: datetime) -> Money:
     """Return the quotations, released payments and suspicious bank lines in the audited areas, in one query."""
     rows = db.session.execute(*_select_money(paths, now - UNEXPLAINED, whole=is_district(paths)))
-    found = Money([], [], [])
+    result = Money([], [], [])
     lines: dict[int, Line] = {}
     newest_first = sorted(rows, key=lambda row: (-row.number, row.other))
     for kind, code, place, number, other, name, amount, flag, *times in newest_first:
         if kind == "bid":
-            found.bids.append(Bid(code, place, number, other, name, amount, bool(flag)))
+            result.bids.append(Bid(code, place, number, other, name, amount, bool(flag)))
         elif kind == "payment":
-            found.payments.append(Paid(code, other, amount, *times))
+            result.payments.append(Paid(code, other, amount, *times))
         else:
             line = _line(code, place, other, name, amount, flag)
             if kind == "dropped" and line.booked_on < times[0].astimezone(ZONE).date():
                 continue
             if kind == "line" or is_near(line.booked_on, times[0]):
                 lines.setdefault(number, line)
-    return found._replace(lines=list(lines.values()))
+    return result._replace(lines=list(lines.values()))
 
 
 def list_bids() -> list[Bid]:
     """Return the whole district's opened quotations."""
     return [
-        Bid(code, place, tender, firm, name, amount, bool(won))
-        for _, code, place, tender, firm, name, amount, won, *_ in db.session.execute(_bids())
+        Bid(code, place, tender, contractor_id, name, amount, bool(won))
+        for _, code, place, tender, contractor_id, name, amount, won, *_ in db.session.execute(_bids())
     ]
 
 
@@ -115,10 +115,12 @@ def find_explained_months(paths: Sequence[str]) -> list[ExplainedMonth]:
     )
     months = []
     for place, cycle, month, count, *sums in db.session.execute(query):
-        whole, largest, unconfirmed = (Amount(int(one)) for one in sums)
+        month_total, largest, unconfirmed = (Amount(int(value)) for value in sums)
         url = f"/c/{place}/bank/explained?month={month}"
         months.append(
-            ExplainedMonth(f"{place} {month}", url, count, whole, largest, unconfirmed, limit, cycle or "")
+            ExplainedMonth(
+                f"{place} {month}", url, count, month_total, largest, unconfirmed, limit, cycle or ""
+            )
         )
     return months
 
@@ -130,17 +132,21 @@ def _select_money(below: Sequence[str], late: datetime, *, whole: bool) -> Execu
     district.
     """
     projects = subjects("project", below, whole)
-    here = within(Place.path, below) if whole else BankStatement.place_id.in_(ids_within(below))
+    in_area = within(Place.path, below) if whole else BankStatement.place_id.in_(ids_within(below))
     denied, orders = _DENIED, _DROPPED
     if not whole:
         denied = denied.where(
-            BankMatch.line_id.in_(select(BankLine.id).join(BankStatement).where(here).correlate(None))
+            BankMatch.line_id.in_(select(BankLine.id).join(BankStatement).where(in_area).correlate(None))
         )
         orders = orders.where(PaymentOrder.place_id.in_(ids_within(below)))
-    listed = BankLine.id.in_(denied)
-    of_bank = (_struck(below, listed), _dropped(below, listed, orders), _lines(listed, late).where(here))
-    asked = (_bids().where(projects), _payments().where(projects), *of_bank)
-    return union_all(*(one.order_by(None) for one in asked))
+    is_denied = BankLine.id.in_(denied)
+    bank_branches = (
+        _struck(below, is_denied),
+        _dropped(below, is_denied, orders),
+        _lines(is_denied, late).where(in_area),
+    )
+    branches = (_bids().where(projects), _payments().where(projects), *bank_branches)
+    return union_all(*(branch.order_by(None) for branch in branches))
 
 
 def _row(kind: str, *columns: Any) -> Select[*tuple[Any, ...]]:
@@ -231,13 +237,15 @@ def _lines(denied: ColumnElement[bool], late: datetime) -> Select[*tuple[Any, ..
 
     Includes unreferenced receipts recorded as returns, since those let a payment go out again.
     """
-    said = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
+    is_matched = exists().where(BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None))
     return (
         _row("line", _newest_cycle(), *_OF_LINE, _NEVER, _NEVER, _NEVER)
         .select_from(BankLine)
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
-        .where(or_(and_(~said, BankStatement.at < late), and_(denied, BankLine.codes != ""), called_back()))
+        .where(
+            or_(and_(~is_matched, BankStatement.at < late), and_(denied, BankLine.codes != ""), called_back())
+        )
     )
 
 
@@ -245,15 +253,15 @@ def _struck(paths: Sequence[str], denied: ColumnElement[bool]) -> Select[*tuple[
     """Build the red-flag query for bank statement lines explained as unrelated to projects (`denied`) whose amount
     equals a cancelled ledger posting, with that posting's time.
     """
-    struck = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
-    accounts = select(PayingAccount.id).where(starts_with(struck.c.path, PayingAccount.path))
+    reversals = select_struck().add_columns(SubjectRow.code, SubjectRow.path).subquery()
+    accounts = select(PayingAccount.id).where(starts_with(reversals.c.path, PayingAccount.path))
     return (
-        _row("struck", struck.c.code, *_OF_LINE, struck.c.at, _NEVER, _NEVER)
-        .select_from(struck)
-        .join(BankLine, BankLine.account_id.in_(accounts.correlate(struck)))
+        _row("struck", reversals.c.code, *_OF_LINE, reversals.c.at, _NEVER, _NEVER)
+        .select_from(reversals)
+        .join(BankLine, BankLine.account_id.in_(accounts.correlate(reversals)))
         .join(BankStatement, BankStatement.id == BankLine.statement_id)
         .join(Place, Place.id == BankStatement.place_id)
-        .where(within(Place.path, paths), BankLine.amount == struck.c.amount, denied)
+        .where(within(Place.path, paths), BankLine.amount == reversals.c.amount, denied)
     )
 
 
@@ -265,8 +273,10 @@ def _dropped(
 
     If the bank paid such an item anyway, it was paid twice. Receipts count only if explained as a bank error.
     """
-    each = (orders.add_columns(one.label("amount")) for one in (OrderedPayment.amount, PaymentOrder.total))
-    sums = union(*each).subquery()  # computed once, not per line
+    branches = (
+        orders.add_columns(column.label("amount")) for column in (OrderedPayment.amount, PaymentOrder.total)
+    )
+    sums = union(*branches).subquery()  # computed once, not per line
     error = exists().where(
         BankMatch.line_id == BankLine.id, BankMatch.undone_at.is_(None), BankMatch.ground == "bank_error"
     )
@@ -280,12 +290,12 @@ def _dropped(
     )
 
 
-def _line(cycle: str | None, place: str, statement: int, words: str, amount: Any, number: int) -> Line:
+def _line(cycle: str | None, place: str, statement: int, text: str, amount: Any, number: int) -> Line:
     """Build the red-flag row for a suspicious bank statement line.
 
-    `words` is the booking date followed by the payment codes in its memo.
+    `text` is the booking date followed by the payment codes in its memo.
     """
-    booked_on, _, names = words.partition(" ")
+    booked_on, _, names = text.partition(" ")
     url = f"/c/{place}/bank/statements/{statement}"
     return Line(
         f"{place} {statement}-{number}", url, amount, date.fromisoformat(booked_on), names, cycle or ""

@@ -127,13 +127,13 @@ class Hung(NamedTuple):
 
 def invitations(bids: Iterable[Bid]) -> list[list[Bid]]:
     """Group quotations by tender, oldest tender and lowest price first, omitting tenders without a winner."""
-    found: dict[int, list[Bid]] = defaultdict(list)
+    by_invitation: dict[int, list[Bid]] = defaultdict(list)
     for bid in bids:
-        found[bid.invitation].append(bid)
+        by_invitation[bid.invitation].append(bid)
     return [
-        sorted(found[number], key=lambda bid: (bid.amount.fen, bid.firm_id))
-        for number in sorted(found)
-        if any(bid.won for bid in found[number])
+        sorted(by_invitation[number], key=lambda bid: (bid.amount.fen, bid.firm_id))
+        for number in sorted(by_invitation)
+        if any(bid.won for bid in by_invitation[number])
     ]
 
 
@@ -145,42 +145,44 @@ def same_ratio(bids: Iterable[Bid]) -> list[Ratio]:
     winner.
     """
     series: dict[Hashable, list[tuple[int, Bid, Bid]]] = defaultdict(list)
-    for one in invitations(bids):
-        winner = next(bid for bid in one if bid.won)
-        together = frozenset(bid.firm_id for bid in one)
-        for rank, bid in enumerate(other for other in one if not other.won):
-            told = (bid.amount.fen * 10_000 // winner.amount.fen, bid, winner)
-            series["two", bid.place, bid.firm_id, winner.firm_id].append(told)
-            series["ring", bid.place, together, rank].append(told)
-            series["anywhere", bid.firm_id, winner.firm_id].append(told)
-    found: dict[tuple[str, str], Ratio] = {}
-    for told_of in (one for one in series.values() if len(one) >= SAME_RATIO):
-        run = _alike(told_of)
+    for tender in invitations(bids):
+        winner = next(bid for bid in tender if bid.won)
+        bidder_ids = frozenset(bid.firm_id for bid in tender)
+        for rank, bid in enumerate(other for other in tender if not other.won):
+            entry = (bid.amount.fen * 10_000 // winner.amount.fen, bid, winner)
+            series["two", bid.place, bid.firm_id, winner.firm_id].append(entry)
+            series["ring", bid.place, bidder_ids, rank].append(entry)
+            series["anywhere", bid.firm_id, winner.firm_id].append(entry)
+    flagged: dict[tuple[str, str], Ratio] = {}
+    for entries in (sequence for sequence in series.values() if len(sequence) >= SAME_RATIO):
+        run = _alike(entries)
         # Across communities there are more pairs, and so more coincidences.
         if len(run) >= SAME_RATIO + (len({bid.place for _, bid, _ in run}) > 1):
             codes = "、".join(sorted(bid.code for _, bid, _ in run))
-            firms = sorted({bid.firm for _, *pair in run for bid in pair})
+            contractors = sorted({bid.firm for _, *pair in run for bid in pair})
             lowest = min(ratio for ratio, _, _ in run)
-            shown = f"{lowest // 100}.{lowest % 100:02d}"
-            row = Ratio("、".join(firms), codes, shown, len(run), f"/projects/{codes.partition('、')[0]}")
-            found.setdefault((codes, shown), row)
-    return sorted(found.values(), key=lambda row: (-row.invitations, row.codes, row.percent))
+            percent = f"{lowest // 100}.{lowest % 100:02d}"
+            row = Ratio(
+                "、".join(contractors), codes, percent, len(run), f"/projects/{codes.partition('、')[0]}"
+            )
+            flagged.setdefault((codes, percent), row)
+    return sorted(flagged.values(), key=lambda row: (-row.invitations, row.codes, row.percent))
 
 
-def _alike(told: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
+def _alike(entries: Sequence[tuple[int, Bid, Bid]]) -> Sequence[tuple[int, Bid, Bid]]:
     """Return the longest consecutive run of (price ratio, losing bid, winning bid) whose ratios lie within `SPREAD`
     basis points, a sign of bid rigging. Scattered similar ratios occur by chance.
     """
     best: Sequence[tuple[int, Bid, Bid]] = ()
     first = 0
     ratios: Counter[int] = Counter()
-    for last, (ratio, _, _) in enumerate(told):
+    for last, (ratio, _, _) in enumerate(entries):
         ratios[ratio] += 1
         while max(ratios) - min(ratios) > SPREAD:
-            ratios -= Counter([told[first][0]])
+            ratios -= Counter([entries[first][0]])
             first += 1
         if last + 1 - first > len(best):
-            best = told[first : last + 1]
+            best = entries[first : last + 1]
     return best
 
 
@@ -199,29 +201,29 @@ def in_turn(bids: Iterable[Bid]) -> list[Turn]:
     `turns`).
     """
     series: dict[tuple[str, frozenset[int]], list[Bid]] = defaultdict(list)
-    for one in invitations(bids):
-        if len(one) > 1:
-            winner = next(bid for bid in one if bid.won)
+    for tender in invitations(bids):
+        if len(tender) > 1:
+            winner = next(bid for bid in tender if bid.won)
             for place in {winner.place, ""}:  # in its community, and across all
-                series[place, frozenset(bid.firm_id for bid in one)].append(winner)
-    found = []
-    for (_place, firms), winners in series.items():
-        run = _around(winners, len(firms))
-        if len(run) >= turns(len(firms)):
+                series[place, frozenset(bid.firm_id for bid in tender)].append(winner)
+    rotations = []
+    for (_place, bidder_ids), winners in series.items():
+        run = _around(winners, len(bidder_ids))
+        if len(run) >= turns(len(bidder_ids)):
             names = "、".join(sorted({bid.firm for bid in run}))
             codes = "、".join(bid.code for bid in run)
             order = "、".join(bid.firm for bid in run)
-            found.append(Turn(names, codes, order, f"/projects/{run[0].code}"))
-    return sorted(set(found), key=lambda row: row.codes)
+            rotations.append(Turn(names, codes, order, f"/projects/{run[0].code}"))
+    return sorted(set(rotations), key=lambda row: row.codes)
 
 
-def _around(winners: Sequence[Bid], firms: int) -> Sequence[Bid]:
-    """Return the longest run of winners that rotates through the `firms` bidders in a fixed order."""
+def _around(winners: Sequence[Bid], bidder_count: int) -> Sequence[Bid]:
+    """Return the longest run of winners that rotates through the `bidder_count` bidders in a fixed order."""
     best: Sequence[Bid] = ()
     first = 0
     for last in range(len(winners)):
-        if last - first < firms or winners[last].firm_id != winners[last - firms].firm_id:
-            first = max(first, last - firms + 1)
+        if last - first < bidder_count or winners[last].firm_id != winners[last - bidder_count].firm_id:
+            first = max(first, last - bidder_count + 1)
             while any(bid.firm_id == winners[last].firm_id for bid in winners[first:last]):
                 first += 1
         if last + 1 - first > len(best):
@@ -231,8 +233,10 @@ def _around(winners: Sequence[Bid], firms: int) -> Sequence[Bid]:
 
 def hasty(payments: Iterable[Paid]) -> list[Paid]:
     """Return the payments released within `HASTE` of their request, newest first."""
-    found = [paid for paid in payments if paid.released_at - paid.requested_at <= HASTE]
-    return sorted(found, key=lambda paid: (paid.released_at, paid.code, paid.number), reverse=True)
+    flagged = [payment for payment in payments if payment.released_at - payment.requested_at <= HASTE]
+    return sorted(
+        flagged, key=lambda payment: (payment.released_at, payment.code, payment.number), reverse=True
+    )
 
 
 def hung_last(
@@ -243,8 +247,8 @@ def hung_last(
     """
     if released_at is None:
         return None
-    hung = released_at - (on_board_at or released_at)
-    if hung >= HUNG:
+    posted_for = released_at - (on_board_at or released_at)
+    if posted_for >= HUNG:
         return None
-    hours = max(int(hung / timedelta(hours=1)), 0)
+    hours = max(int(posted_for / timedelta(hours=1)), 0)
     return Hung(notice, f"/notices/{notice}", owner, on_board_at, released_at, hours)

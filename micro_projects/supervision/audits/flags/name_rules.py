@@ -38,6 +38,14 @@ class NameIndex(Generic[T]):
         """Return rows whose names have a likeness of at least `least`, the most similar first."""
         terms = frozenset(bigrams(name))
         sharing = sorted((self._names[category, term] for term in sorted(terms)), key=len)
-        likeness = {one: measure_likeness(terms, one) for one in islice(chain([terms], *sharing), CANDIDATES)}
-        names = sorted((one for one in likeness if likeness[one] >= least), key=lambda one: -likeness[one])
-        return list(islice(chain.from_iterable(self._rows[category, one] for one in names), PEERS))
+        likeness = {
+            candidate: measure_likeness(terms, candidate)
+            for candidate in islice(chain([terms], *sharing), CANDIDATES)
+        }
+        names = sorted(
+            (candidate for candidate in likeness if likeness[candidate] >= least),
+            key=lambda candidate: -likeness[candidate],
+        )
+        return list(
+            islice(chain.from_iterable(self._rows[category, candidate] for candidate in names), PEERS)
+        )

@@ -69,7 +69,7 @@ def cycles(paths: Sequence[str]) -> tuple[dict[int, Pack], list[Window]]:
     """Return the rules (by cycle id) and the proposing deadlines of the areas' cycles."""
     rows = db.session.execute(*_cycles(paths)).all()
     windows = [Window(cycle, code, ends_at) for cycle, _, code, ends_at in rows if ends_at is not None]
-    return {cycle: Pack.thawed(pack.encode()) for cycle, pack, _, _ in rows}, windows
+    return {cycle: Pack.thawed(ruleset_json.encode()) for cycle, ruleset_json, _, _ in rows}, windows
 
 
 @built_once
@@ -90,19 +90,23 @@ def with_contracts(
     """Return the areas' projects as three lists: with their current contract, with replaced contractors'
     earnings added to it, and once per contract ever signed.
     """
-    last: dict[str, flag_rules.Project] = {}
-    whole: dict[str, flag_rules.Project] = {}
+    current: dict[str, flag_rules.Project] = {}
+    with_earlier_costs: dict[str, flag_rules.Project] = {}
     signed = []
     for row in db.session.execute(*_projects(paths, whole=is_district(paths))):
-        p = _project(row, by_cycle)
-        if p.contract is not None:
-            signed.append(p)
+        project = _project(row, by_cycle)
+        if project.contract is not None:
+            signed.append(project)
         if row.ended_at is not None:
-            p = p._replace(firm_id=None, firm=None, contract=None, signed_on=None)
-            p = p._replace(varied=ZERO, variations=0, compared=False)
-        last[p.code] = p
-        whole[p.code] = p._replace(contract=p.contract + Money(int(row.before or 0))) if p.contract else p
-    return list(last.values()), list(whole.values()), signed
+            project = project._replace(firm_id=None, firm=None, contract=None, signed_on=None)
+            project = project._replace(varied=ZERO, variations=0, compared=False)
+        current[project.code] = project
+        with_earlier_costs[project.code] = (
+            project._replace(contract=project.contract + Money(int(row.before or 0)))
+            if project.contract
+            else project
+        )
+    return list(current.values()), list(with_earlier_costs.values()), signed
 
 
 @built_once
@@ -162,21 +166,21 @@ def _compared() -> Exists:
     competing quotation.
     """
     loser = get_alias(Quotation, "loser")
-    its = (Award.id == Contract.award_id) | (Contract.id.is_(None) & Award.cancelled_at.is_(None))
+    is_its_award = (Award.id == Contract.award_id) | (Contract.id.is_(None) & Award.cancelled_at.is_(None))
     return (
         select(Procurement.id)
         .join(Quotation, Quotation.procurement_id == Procurement.id)
         .join(Award, Award.quotation_id == Quotation.id)
         .join(loser, and_(loser.procurement_id == Procurement.id, loser.id != Quotation.id))
         .where(Procurement.project_id == Project.id, Procurement.void_at.is_(None), loser.amount.is_not(None))
-        .where(its)
+        .where(is_its_award)
         .exists()
     )
 
 
 def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
     """Convert a project query row to the red flags' `Project`, adding thresholds from its cycle's rules."""
-    pack = by_cycle.get(row.cycle_id or 0) or Pack()
+    ruleset = by_cycle.get(row.cycle_id or 0) or Pack()
     return flag_rules.Project(
         code=row.code,
         title=row.title,
@@ -193,9 +197,9 @@ def _project(row: Any, by_cycle: dict[int, Pack]) -> flag_rules.Project:
         accepted=bool(row.passed),
         answers=row.answers,
         yes=row.yes,
-        compared_from=Money(pack.quotations_from),
-        council_from=pack.variation,
-        solved_from=pack.solved,
+        compared_from=Money(ruleset.quotations_from),
+        council_from=ruleset.variation,
+        solved_from=ruleset.solved,
         unit=row.unit or "",
         quantity=row.quantity,
         compared=bool(row.compared),
@@ -206,17 +210,21 @@ def _channels(paths: Sequence[str]) -> Select[*tuple[Any, ...]]:
     """Build the query that counts voters by channel in the closed, non-void rounds open both online and in
     person.
     """
-    has = Round.channels.contains
+    has_channel = Round.channels.contains
     closed = select(Round.id).join(SubjectRow, SubjectRow.id == Round.id).correlate(None)
     closed = closed.where(within(SubjectRow.path, paths), Round.mark_root.is_not(None))
-    closed = closed.where(Round.state != "void", has("web"), has("paper") | has("booth"))
+    closed = closed.where(
+        Round.state != "void", has_channel("web"), has_channel("paper") | has_channel("booth")
+    )
     # FILTER avoids sorting the marks
-    each = (func.count().filter(RollMark.channel == one).label(one) for one in CHANNELS)
-    marks = select(RollMark.round_id, *each).where(RollMark.round_id.in_(closed))
+    channel_counts = (func.count().filter(RollMark.channel == channel).label(channel) for channel in CHANNELS)
+    marks = select(RollMark.round_id, *channel_counts).where(RollMark.round_id.in_(closed))
     counted = marks.group_by(RollMark.round_id).subquery()
     return (
         select(
-            SubjectRow.code.label("code"), literal(0).label("steps"), *(counted.c[one] for one in CHANNELS)
+            SubjectRow.code.label("code"),
+            literal(0).label("steps"),
+            *(counted.c[channel] for channel in CHANNELS),
         )
         .join(counted, SubjectRow.id == counted.c.round_id)
         .order_by(SubjectRow.code.desc())
@@ -231,13 +239,15 @@ def counts(
     """
     votes: dict[str, dict[str, int]] = {}
     steps: dict[str, int] = {}
-    for code, last, *marks in db.session.execute(*_counts(paths, windows=tuple(windows))):
+    for code, last_hour_count, *marks in db.session.execute(*_counts(paths, windows=tuple(windows))):
         if any(marks):
-            votes[code] = {channel: n for channel, n in zip(CHANNELS, marks, strict=True) if n}
+            votes[code] = {channel: count for channel, count in zip(CHANNELS, marks, strict=True) if count}
         else:
-            steps[code] = last
+            steps[code] = last_hour_count
     return votes, [
-        LastMinute(w.code, w.ends_at, steps[str(w.cycle_id)]) for w in windows if str(w.cycle_id) in steps
+        LastMinute(window.code, window.ends_at, steps[str(window.cycle_id)])
+        for window in windows
+        if str(window.cycle_id) in steps
     ]
 
 
@@ -269,14 +279,14 @@ def late_and_hung(notices: Sequence[Any], now: datetime) -> tuple[list[LatePosti
     they took effect. Each of `notices` is (code, owner code, published, put on the board, released).
     """
     calendar = places.calendar()
-    late, hung = [], []
+    late, last_minute = [], []
     for code, owner, posted_at, on_board_at, released_at in notices:
         due = add_working_days(posted_at, flag_rules.POSTING_DAYS, calendar)
         if (on_board_at or now) > due:
             late.append(LatePosting(code, f"/notices/{code}", posted_at, due, on_board_at, owner))
         if row := hung_last(code, owner, on_board_at, released_at):
-            hung.append(row)
-    return late, hung
+            last_minute.append(row)
+    return late, last_minute
 
 
 @built_once
@@ -285,14 +295,14 @@ def _postings(below: Sequence[str], *, whole: bool) -> Select[*tuple[Any, ...]]:
 
     Selects code, owner code, publication time, first posting on the board and first release.
     """
-    hung = func.min(PostingReport.at, type_=PostingReport.at.type)
-    first = select(hung).where(PostingReport.notice_id == Notice.id).scalar_subquery()
+    first_posted_at = func.min(PostingReport.at, type_=PostingReport.at.type)
+    first = select(first_posted_at).where(PostingReport.notice_id == Notice.id).scalar_subquery()
     step = func.min(NoticeSubject.released_at, type_=NoticeSubject.released_at.type)
     released = select(step).where(NoticeSubject.notice_id == Notice.id).scalar_subquery()
-    here = within(Notice.path, below) if whole else Notice.place_id.in_(places.ids_within(below))
+    in_area = within(Notice.path, below) if whole else Notice.place_id.in_(places.ids_within(below))
     return (
         select(Notice.code, Notice.owner_code, Notice.posted_at, first, released)
-        .where(here, Notice.ends_at.is_not(None))
+        .where(in_area, Notice.ends_at.is_not(None))
         .order_by(Notice.id.desc())
     )
 
@@ -309,21 +319,23 @@ def _last_minute(windows: Sequence[Window]) -> Select[*tuple[Any, ...]]:
     """Build the red-flag query for cycles with a suspicious number and share of submissions and seconds in the last
     hour of the proposal period. Selects cycle id and that count, padded with zeros for a UNION.
     """
-    left = extract("epoch", Phase.ends_at) - extract("epoch", JournalEntry.at)
-    last = func.count().filter(left <= int(flag_rules.LAST.total_seconds()))
+    seconds_left = extract("epoch", Phase.ends_at) - extract("epoch", JournalEntry.at)
+    last_hour_count = func.count().filter(seconds_left <= int(flag_rules.LAST.total_seconds()))
     return (
-        select(cast(SubjectRow.cycle_id, String), last, *(literal(0) for _ in CHANNELS))
+        select(cast(SubjectRow.cycle_id, String), last_hour_count, *(literal(0) for _ in CHANNELS))
         .join(
             JournalEntry,
             and_(JournalEntry.subject_id == SubjectRow.id, JournalEntry.subject_kind == SubjectRow.kind),
         )
         .join(Phase, and_(Phase.cycle_id == SubjectRow.cycle_id, Phase.name == "proposing"))
         .where(JournalEntry.act.in_(IN_WINDOW), JournalEntry.at < Phase.ends_at)
-        .where(SubjectRow.kind == "proposal", SubjectRow.cycle_id.in_([w.cycle_id for w in windows]))
+        .where(
+            SubjectRow.kind == "proposal", SubjectRow.cycle_id.in_([window.cycle_id for window in windows])
+        )
         .group_by(SubjectRow.cycle_id)
         .having(
-            last >= flag_rules.LAST_STEPS,
-            last * 100 >= func.count() * flag_rules.LAST_SHARE,
+            last_hour_count >= flag_rules.LAST_STEPS,
+            last_hour_count * 100 >= func.count() * flag_rules.LAST_SHARE,
         )
     )
 
@@ -342,19 +354,19 @@ def same_origin(paths: Sequence[str], now: datetime, since: datetime | None = No
     residents' accounts were opened or recovered within `ORIGIN_DAYS`, between `since` (by default that long ago)
     and `now`.
     """
-    every: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
+    times_by_origin: defaultdict[tuple[str, str], list[datetime]] = defaultdict(list)
     for facts, place, at in db.session.execute(*_by_the_roll(paths, since or now - flag_rules.ORIGIN_DAYS)):
-        known = canonical.load(facts.encode())
-        assert isinstance(known, dict)
-        if "origin" in known and at <= now:  # earlier releases recorded none for activation codes
-            every[place, str(known["origin"])].append(at)
-    found = []
-    for (place, _), times in every.items():
-        counts = [bisect_right(times, at + flag_rules.ORIGIN_DAYS) - n for n, at in enumerate(times)]
-        if (most := max(counts)) >= flag_rules.SAME_ORIGIN:
-            first = counts.index(most)
-            found.append(SameOrigin(place, most, times[first], times[first + most - 1]))
-    return found
+        parsed = canonical.load(facts.encode())
+        assert isinstance(parsed, dict)
+        if "origin" in parsed and at <= now:  # earlier releases recorded none for activation codes
+            times_by_origin[place, str(parsed["origin"])].append(at)
+    flagged = []
+    for (place, _), times in times_by_origin.items():
+        counts = [bisect_right(times, at + flag_rules.ORIGIN_DAYS) - index for index, at in enumerate(times)]
+        if (peak := max(counts)) >= flag_rules.SAME_ORIGIN:
+            first = counts.index(peak)
+            flagged.append(SameOrigin(place, peak, times[first], times[first + peak - 1]))
+    return flagged
 
 
 @built_once

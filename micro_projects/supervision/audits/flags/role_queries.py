@@ -30,12 +30,15 @@ def list_combined_roles(paths: Sequence[str]) -> list[CombinedRoles]:
     """
     return [
         CombinedRoles(
-            one.first.name,
-            format_role(one.first),
-            format_role(one.second),
-            one.from_on,
-            one.until_on,
-            " ".join(f"{a.person} {a.role} {a.path} {a.from_on}" for a in (one.first, one.second)),
+            conflict.first.name,
+            format_role(conflict.first),
+            format_role(conflict.second),
+            conflict.from_on,
+            conflict.until_on,
+            " ".join(
+                f"{assignment.person} {assignment.role} {assignment.path} {assignment.from_on}"
+                for assignment in (conflict.first, conflict.second)
+            ),
         )
-        for one in list_conflicts(paths)
+        for conflict in list_conflicts(paths)
     ]

@@ -87,28 +87,30 @@ def same_firm(projects: Iterable[Project]) -> list[Firm]:
     """Return contractors with at least `SAME_FIRM` contracts and most of the contract value in a community, most
     contracts first.
     """
-    alike: dict[tuple[int, str], list[Project]] = defaultdict(list)
+    groups: dict[tuple[int, str], list[Project]] = defaultdict(list)
     spent: dict[str, int] = defaultdict(int)
-    for p in _once(projects):
-        if p.firm_id is not None and p.contract is not None:
-            alike[p.firm_id, p.place].append(p)
-            spent[p.place] += p.contract.fen
-    found = []
-    for (_firm, place), theirs in alike.items():
-        total = _total(theirs)
-        if len(theirs) >= SAME_FIRM and total.fen * 100 >= spent[place] * SAME_FIRM_SHARE:
-            codes = sorted(p.code for p in theirs)
+    for project in _once(projects):
+        if project.firm_id is not None and project.contract is not None:
+            groups[project.firm_id, project.place].append(project)
+            spent[project.place] += project.contract.fen
+    flagged = []
+    for (_contractor_id, place), contracts in groups.items():
+        total = _total(contracts)
+        if len(contracts) >= SAME_FIRM and total.fen * 100 >= spent[place] * SAME_FIRM_SHARE:
+            codes = sorted(project.code for project in contracts)
             part = share(total.fen, spent[place])
             url = f"/projects/{codes[0]}"
-            found.append(Firm(theirs[0].firm or "", place, len(theirs), total, part, "、".join(codes), url))
-    return sorted(found, key=lambda f: (-f.contracts, -f.total.fen, f.firm))
+            flagged.append(
+                Firm(contracts[0].firm or "", place, len(contracts), total, part, "、".join(codes), url)
+            )
+    return sorted(flagged, key=lambda row: (-row.contracts, -row.total.fen, row.firm))
 
 
 def _once(contracts: Iterable[Project]) -> Iterable[Project]:
     """Return only the first contract for each project and contractor, so that re-signing is not counted twice."""
     first: dict[tuple[str, int | None], Project] = {}
-    for p in contracts:
-        first.setdefault((p.code, p.firm_id), p)
+    for project in contracts:
+        first.setdefault((project.code, project.firm_id), project)
     return first.values()
 
 
@@ -119,34 +121,43 @@ def split(projects: Iterable[Project]) -> list[Split]:
     A group shares a community and kind, has similar titles and was signed within `SPLIT_DAYS`. Each contract is
     below the threshold and had no competitor; together they reach it.
     """
-    alike: dict[tuple[int, str, str], list[Project]] = defaultdict(list)
-    for p in _once(projects):
-        if p.firm_id is None or p.contract is None or p.signed_on is None or p.compared:
+    groups: dict[tuple[int, str, str], list[Project]] = defaultdict(list)
+    for project in _once(projects):
+        if (
+            project.firm_id is None
+            or project.contract is None
+            or project.signed_on is None
+            or project.compared
+        ):
             continue
-        if p.contract.fen < p.compared_from.fen:
-            alike[p.firm_id, p.place, p.kind].append(p)
+        if project.contract.fen < project.compared_from.fen:
+            groups[project.firm_id, project.place, project.kind].append(project)
     runs: dict[frozenset[str], Split] = {}
-    for theirs in alike.values():
-        theirs.sort(key=lambda p: (p.signed_on, p.code))
-        words = _words(theirs)
-        for seed in theirs:
-            like = [p for p in theirs if p is seed or _alike(words[p.code], words[seed.code])]
-            for run in _runs(like):
-                if seed in run and (found := _split(run)):
-                    runs[frozenset(p.code for p in run)] = found
+    for contracts in groups.values():
+        contracts.sort(key=lambda project: (project.signed_on, project.code))
+        title_terms = _words(contracts)
+        for seed in contracts:
+            similar = [
+                project
+                for project in contracts
+                if project is seed or _alike(title_terms[project.code], title_terms[seed.code])
+            ]
+            for run in _runs(similar):
+                if seed in run and (flagged := _split(run)):
+                    runs[frozenset(project.code for project in run)] = flagged
     longest = [run for codes, run in runs.items() if not any(codes < other for other in runs)]
-    return sorted(longest, key=lambda s: (-s.total.fen, s.codes))
+    return sorted(longest, key=lambda row: (-row.total.fen, row.codes))
 
 
 def _split(run: Sequence[Project]) -> Split | None:
     """Return a flag row if two or more contracts together reach the competitive-quotation threshold, otherwise
     None.
     """
-    limit, total = Money(max(p.compared_from.fen for p in run)), _total(run)
+    limit, total = Money(max(project.compared_from.fen for project in run)), _total(run)
     first, last = run[0], run[-1]
     if len(run) < 2 or total < limit or first.signed_on is None or last.signed_on is None:
         return None
-    codes = "、".join(p.code for p in run)
+    codes = "、".join(project.code for project in run)
     return Split(
         first.firm or "", first.place, codes, total, limit, first.signed_on, last.signed_on, first.url
     )
@@ -154,7 +165,7 @@ def _split(run: Sequence[Project]) -> Split | None:
 
 def _runs(ordered: Sequence[Project]) -> Iterator[Sequence[Project]]:
     """Yield each maximal run of date-ordered contracts signed within `SPLIT_DAYS`."""
-    days = [p.signed_on or date.min for p in ordered]
+    days = [project.signed_on or date.min for project in ordered]
     reached = 0
     for first, day in enumerate(days):
         last = first
@@ -167,26 +178,33 @@ def _runs(ordered: Sequence[Project]) -> Iterator[Sequence[Project]]:
 
 def varied(projects: Iterable[Project]) -> list[Varied]:
     """Return projects whose variations are just under the council's threshold or far over it, largest share first."""
-    found = [
-        (p.varied.fen * 1000 // p.contract.fen, p)
-        for p in projects
-        if p.contract
-        and p.variations
-        and _much_varied(p.varied.fen * 1_000_000, p.contract.fen * p.council_from)
+    flagged = [
+        (project.varied.fen * 1000 // project.contract.fen, project)
+        for project in projects
+        if project.contract
+        and project.variations
+        and _much_varied(project.varied.fen * 1_000_000, project.contract.fen * project.council_from)
     ]
-    found.sort(key=lambda pair: (-pair[0], pair[1].code))
+    flagged.sort(key=lambda pair: (-pair[0], pair[1].code))
     return [
-        Varied(p.title, p.url, p.contract, p.varied, percent(p.varied, p.contract), p.variations)
-        for _share, p in found
-        if p.contract
+        Varied(
+            project.title,
+            project.url,
+            project.contract,
+            project.varied,
+            percent(project.varied, project.contract),
+            project.variations,
+        )
+        for _share, project in flagged
+        if project.contract
     ]
 
 
-def _much_varied(sum_: int, limit: int) -> bool:
+def _much_varied(total: int, limit: int) -> bool:
     """Return whether a contract's variations are suspicious: just under (90–100% of) the `limit` that needs council
-    approval, or at least three times it. `sum_` is pre-multiplied by 100.
+    approval, or at least three times it. `total` is pre-multiplied by 100.
     """
-    return limit > 0 and (limit * VARIED <= sum_ <= limit * 100 or sum_ >= limit * MUCH)
+    return limit > 0 and (limit * VARIED <= total <= limit * 100 or total >= limit * MUCH)
 
 
 def dear(projects: Sequence[Project]) -> list[Dear]:
@@ -194,45 +212,60 @@ def dear(projects: Sequence[Project]) -> list[Dear]:
     total price.
     """
     index = NameIndex(
-        (p.kind, p.title, (p.code, p.contract.fen, p.unit, p.quantity)) for p in projects if p.contract
+        (project.kind, project.title, (project.code, project.contract.fen, project.unit, project.quantity))
+        for project in projects
+        if project.contract
     )
-    alike = cache(index.find_similar)
+    find_similar = cache(index.find_similar)
     compared = defaultdict(list)
-    for p in projects:
-        if not p.contract:
+    for project in projects:
+        if not project.contract:
             continue
-        prices, much = _prices(p, alike(p.kind, p.title, ALIKE / 100))
+        prices, threshold = _prices(project, find_similar(project.kind, project.title, ALIKE / 100))
         if len(prices) >= SIMILAR and (usual := Money(int(median(prices)))):
-            row = Dear(p.title, p.url, p.contract, usual, percent(p.contract, usual), len(prices))
-            compared[much].append((p.contract.fen / usual.fen, row))
-    found = []
-    for much, rows in compared.items():
+            row = Dear(
+                project.title,
+                project.url,
+                project.contract,
+                usual,
+                percent(project.contract, usual),
+                len(prices),
+            )
+            compared[threshold].append((project.contract.fen / usual.fen, row))
+    flagged = []
+    for threshold, rows in compared.items():
         # Many comparisons show how much honest prices vary, which may be more than the threshold allows.
         spread = measure_spread([log(ratio) for ratio, _ in rows], 0)[1] if len(rows) >= 15 else 0
-        found += [row for ratio, row in rows if ratio >= much / 100 and log(ratio) >= 3 * spread]
-    return sorted(found, key=lambda d: (-float(d.percent), d.url))
+        flagged += [row for ratio, row in rows if ratio >= threshold / 100 and log(ratio) >= 3 * spread]
+    return sorted(flagged, key=lambda flag_row: (-float(flag_row.percent), flag_row.url))
 
 
 _Price = tuple[str, int, str, int | None]
 """A project's code, contract amount in fen, unit and quantity."""
 
 
-def _prices(p: Project, like: Sequence[_Price]) -> tuple[list[int], int]:
-    """Return (prices in fen of the similar projects `like`, percentage of their median from which `p` is flagged as
+def _prices(project: Project, similar: Sequence[_Price]) -> tuple[list[int], int]:
+    """Return (prices in fen of the similar projects `similar`, percentage of their median from which `project` is flagged as
     expensive). Prices are scaled to its quantity if enough projects share its unit.
     """
-    own, unit, many = p.code, p.unit, p.quantity
-    counted = (
-        [fen * many // n for code, fen, of, n in like if n and of == unit and code != own] if many else []
+    own_code, unit, quantity = project.code, project.unit, project.quantity
+    scaled_prices = (
+        [
+            fen * quantity // peer_quantity
+            for code, fen, peer_unit, peer_quantity in similar
+            if peer_quantity and peer_unit == unit and code != own_code
+        ]
+        if quantity
+        else []
     )
-    if len(counted) >= SIMILAR:
-        return counted, DEARER
-    return [fen for code, fen, _, _ in like if code != own], DEARER_WHOLE
+    if len(scaled_prices) >= SIMILAR:
+        return scaled_prices, DEARER
+    return [fen for code, fen, _, _ in similar if code != own_code], DEARER_WHOLE
 
 
 def _words(projects: Iterable[Project]) -> dict[str, frozenset[str]]:
     """Return each project's title bigrams, by project code."""
-    return {p.code: frozenset(bigrams(p.title)) for p in projects}
+    return {project.code: frozenset(bigrams(project.title)) for project in projects}
 
 
 def titles_alike(one: str, other: str) -> bool:
@@ -240,24 +273,28 @@ def titles_alike(one: str, other: str) -> bool:
     return _alike(frozenset(bigrams(one)), frozenset(bigrams(other)))
 
 
-def _alike(one: frozenset[str], other: frozenset[str]) -> bool:
+def _alike(terms: frozenset[str], other_terms: frozenset[str]) -> bool:
     """Return whether two bigram sets have a Dice coefficient of at least `ALIKE` percent."""
-    return 200 * len(one & other) >= ALIKE * (len(one) + len(other)) > 0
+    return 200 * len(terms & other_terms) >= ALIKE * (len(terms) + len(other_terms)) > 0
 
 
 def apart(projects: Iterable[Project]) -> list[Apart]:
     """Return projects that passed acceptance first time but that too few of at least `ANSWERS` residents consider
     solved.
     """
-    found = [
-        (p, p.answers, p.yes)
-        for p in projects
-        if p.accepted and not p.failed and p.answers and p.yes is not None and p.answers >= ANSWERS
+    flagged = [
+        (project, project.answers, project.yes)
+        for project in projects
+        if project.accepted
+        and not project.failed
+        and project.answers
+        and project.yes is not None
+        and project.answers >= ANSWERS
     ]
     return [
-        Apart(p.title, p.url, answers, share(yes, answers))
-        for p, answers, yes in found
-        if yes * 10_000 < answers * p.solved_from
+        Apart(project.title, project.url, answers, share(yes, answers))
+        for project, answers, yes in flagged
+        if yes * 10_000 < answers * project.solved_from
     ]
 
 
@@ -266,23 +303,27 @@ def paper(rounds: Mapping[str, Mapping[str, int]]) -> list[Paper]:
     others, or 40% for a sole round. `rounds` maps code -> channel -> votes.
     """
     counted = {
-        code: (sum(by.values()), by.get("paper", 0) + by.get("booth", 0)) for code, by in rounds.items()
+        code: (sum(by_channel.values()), by_channel.get("paper", 0) + by_channel.get("booth", 0))
+        for code, by_channel in rounds.items()
     }
-    all_votes, all_paper = sum(v for v, _ in counted.values()), sum(p for _, p in counted.values())
-    found = []
+    all_votes, all_paper = (
+        sum(vote_count for vote_count, _ in counted.values()),
+        sum(paper_count for _, paper_count in counted.values()),
+    )
+    flagged = []
     for code, (votes, on_paper) in sorted(counted.items()):
         other_votes, other_paper = all_votes - votes, all_paper - on_paper
-        odd = on_paper * other_votes >= PAPER_TIMES * other_paper * votes
+        is_unusual = on_paper * other_votes >= PAPER_TIMES * other_paper * votes
         if not other_votes:
-            odd = on_paper * 100 >= votes * PAPER
-        if on_paper >= PAPER_VOTES and odd:
+            is_unusual = on_paper * 100 >= votes * PAPER
+        if on_paper >= PAPER_VOTES and is_unusual:
             others = share(other_paper, other_votes)
-            found.append(
+            flagged.append(
                 Paper(code, f"/rounds/{code}/result", votes, on_paper, share(on_paper, votes), others)
             )
-    return found
+    return flagged
 
 
 def _total(projects: Iterable[Project]) -> Money:
     """Return the sum of the projects' contract amounts."""
-    return Money(sum(p.contract.fen for p in projects if p.contract))
+    return Money(sum(project.contract.fen for project in projects if project.contract))

@@ -210,12 +210,14 @@ def looked(paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only:
     """Evaluate every red flag, or the flag `only`, for the areas and period, using a fixed number of queries."""
     checks = [check for check in CHECKS if only in ("", check.code)]
     subjects = locate_subjects(period)
-    active = {code for code, one in subjects.items() if one.active}
+    active = {code for code, location in subjects.items() if location.active}
     rows: dict[str, Sequence[Any]] = {}
     compared_at = now
     if any(check not in RULES for check in checks):
-        for code, found in _apply_fixed_rules(paths, now, period).items():
-            rows[code] = [row for row in found if period == ALL_TIME or _is_in_period(row, period, active)]
+        for code, flag_rows in _apply_fixed_rules(paths, now, period).items():
+            rows[code] = [
+                row for row in flag_rows if period == ALL_TIME or _is_in_period(row, period, active)
+            ]
     if any(check in RULES for check in checks):
         audited = {code: subjects[code] for code in active if subjects[code].path.startswith(tuple(paths))}
         everywhere, compared_at = compare_district(period, active, now)
@@ -228,11 +230,11 @@ def looked(paths: Sequence[str], now: datetime, period: Period = ALL_TIME, only:
 def _link_lead(lead: Lead, audited: Mapping[str, Located]) -> Lead | None:
     """Return the lead linked to its first audited subject, or None if it has none."""
     for code in lead.subjects:
-        if one := audited.get(code):
+        if location := audited.get(code):
             return (
                 lead._replace(about=code)
-                if one.kind == "cycle"
-                else lead._replace(url=f"/{one.kind}s/{code}")
+                if location.kind == "cycle"
+                else lead._replace(url=f"/{location.kind}s/{code}")
             )
     return None
 
@@ -251,25 +253,25 @@ def _is_in_period(row: Any, period: Period, active: set[str]) -> bool:
 
 def _apply_fixed_rules(paths: Sequence[str], now: datetime, period: Period) -> dict[str, Sequence[Any]]:
     """Return the rows of the flags with fixed thresholds, which read only the audited areas."""
-    packs, windows = flag_queries.cycles(paths)
-    projects, whole, signed = flag_queries.with_contracts(paths, packs)
+    rulesets, windows = flag_queries.cycles(paths)
+    projects, with_earlier_costs, signed = flag_queries.with_contracts(paths, rulesets)
     money = money_queries.money(paths, now)
     channels, last_minute = flag_queries.counts(paths, windows)
     notices = flag_queries.posted(paths)
-    late, hung = flag_queries.late_and_hung(notices, now)
+    late, posted_last_minute = flag_queries.late_and_hung(notices, now)
     return {
         "bank": money.lines,
         "explained": money_queries.find_explained_months(paths),
         "hasty": money_rules.hasty(money.payments),
         "same_ratio": money_rules.same_ratio(money.bids),
         "in_turn": money_rules.in_turn(money.bids),
-        "hung": hung,
-        "near_cap": flag_queries.near_cap(paths, packs),
-        "limit_split": list_splits(paths, packs),
+        "hung": posted_last_minute,
+        "near_cap": flag_queries.near_cap(paths, rulesets),
+        "limit_split": list_splits(paths, rulesets),
         "same_firm": flag_rules.same_firm(signed),
         "split": flag_rules.split(signed),
         "varied": flag_rules.varied(signed),
-        "dear": flag_rules.dear(whole),
+        "dear": flag_rules.dear(with_earlier_costs),
         "paper": flag_rules.paper(channels),
         "late": late,
         "last_minute": last_minute,
@@ -296,8 +298,8 @@ def subject(row: Any) -> dict[str, str]:
     subject.
     """
     if page := _PAGE.match(getattr(row, "url", "")):
-        about = {"kind": page[1], "code": page[2]}
-        return about | ({"payment": page[3]} if page[3] else {})
+        url_args = {"kind": page[1], "code": page[2]}
+        return url_args | ({"payment": page[3]} if page[3] else {})
     if payment := _PAYMENT.match(getattr(row, "names", "").partition(" ")[0]):
         return {"kind": "project", "code": payment[1], "payment": payment[2]}
     if notice := getattr(row, "notice", ""):

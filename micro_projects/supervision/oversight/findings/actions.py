@@ -195,15 +195,15 @@ def _attach_documents(
     return {"documents": [document.sha256.hex() for document in documents]}
 
 
-def _as(by: Actor, about: SubjectRow) -> str:
+def _as(by: Actor, subject: SubjectRow) -> str:
     """Return the role in which the actor raises a finding: ``auditor``, ``affairs`` or ``supervisor``.
 
     Raises `Refused` if none applies.
     """
-    if (office := rules.raises_as(by, about.path)) != "supervisor":
+    if (office := rules.raises_as(by, subject.path)) != "supervisor":
         return office
-    require(about.kind == "project", rules.NOT_SERVING)
-    require_serving(by, db.session.get_one(Project, about.id))
+    require(subject.kind == "project", rules.NOT_SERVING)
+    require_serving(by, db.session.get_one(Project, subject.id))
     return "supervisor"
 
 
@@ -247,7 +247,7 @@ def answer(
             file_id=file.id if file else None,
         )
     )
-    remaining = [other for other in finding.pending if other != office]
+    remaining = [takeover for takeover in finding.pending if takeover != office]
     if remaining:
         journal.write_audit_entry(by, "finding.answer_in_part", finding.ref, now, number=number)
     else:
@@ -266,13 +266,13 @@ def _start_review(by: Actor, finding: Finding, text: str, facts: dict[str, Any],
     """Publish the last answer of a round and notify the reviewers."""
     due = places.due_after(now, rules.REVIEW_DAYS)
     finding.due_at, finding.overdue_at = due, None
-    other = _taken_over(finding, now)
-    words = build_message(TAKEN_OVER if other else ANSWERED, finding=finding.code, due=due, **other)
-    _disclose(finding, "finding.answered", words, now, text, **facts)
-    told = build_message(
-        notifications.TAKEN_OVER if other else notifications.ANSWERED, finding=finding.code, due=due
+    takeover = _taken_over(finding, now)
+    message = build_message(TAKEN_OVER if takeover else ANSWERED, finding=finding.code, due=due, **takeover)
+    _disclose(finding, "finding.answered", message, now, text, **facts)
+    notification = build_message(
+        notifications.TAKEN_OVER if takeover else notifications.ANSWERED, finding=finding.code, due=due
     )
-    send_notification(review_queries.free(finding, now), told, handing_over.url(finding), now)
+    send_notification(review_queries.free(finding, now), notification, handing_over.url(finding), now)
     handing_over.ask_for_another(finding, now)
     if rules.hold_ends(finding.rounds):
         _lift(by, finding, now)
@@ -283,17 +283,17 @@ def _give_way(finding: Finding, now: datetime) -> None:
     review it.
     """
     serving = queries.serving(finding.about_id)
-    aside = sorted(serving and serving & list_recused_people(finding.about_id))
-    if aside and db.session.get_one(Project, finding.about_id).state not in PROJECT.finals:
-        seat_actions.replace(CLOCK_ACTOR, finding.about_id, aside, "conflict", now)
+    recused = sorted(serving and serving & list_recused_people(finding.about_id))
+    if recused and db.session.get_one(Project, finding.about_id).state not in PROJECT.finals:
+        seat_actions.replace(CLOCK_ACTOR, finding.about_id, recused, "conflict", now)
 
 
 def _taken_over(finding: Finding, now: datetime) -> dict[str, Sentence]:
     """Return ``{"holder": label}``, a message parameter naming the role that took over a finding's review; an empty
     dict if the person who raised it still reviews.
     """
-    whose = review_queries.turn(finding, now)
-    return {} if whose == "raiser" else {"holder": build_message(rules.REVIEWERS[whose])}
+    reviewer_role = review_queries.turn(finding, now)
+    return {} if reviewer_role == "raiser" else {"holder": build_message(rules.REVIEWERS[reviewer_role])}
 
 
 def close(by: Actor, finding: Finding, text: str, now: datetime) -> None:
@@ -310,10 +310,10 @@ def send_back(by: Actor, finding: Finding, text: str, now: datetime) -> None:
     require(text.strip(), rules.SAYS_NOTHING)
     _review(by, finding, "send_back", text, now)
     due = finding.due_at = max(_compute_deadline(finding.severity, None, now), finding.deadline_at or now)
-    words = build_message(SENT_BACK, finding=finding.code, due=due)
-    _disclose(finding, "finding.sent_back", words, now, text)
-    told = build_message(notifications.SENT_BACK, finding=finding.code, due=due)
-    send_notification(_answerers(finding, now), told, handing_over.url(finding), now)
+    message = build_message(SENT_BACK, finding=finding.code, due=due)
+    _disclose(finding, "finding.sent_back", message, now, text)
+    notification = build_message(notifications.SENT_BACK, finding=finding.code, due=due)
+    send_notification(_answerers(finding, now), notification, handing_over.url(finding), now)
 
 
 def drop(by: Actor, finding: Finding, text: str, now: datetime) -> None:
@@ -342,8 +342,8 @@ def _review(by: Actor, finding: Finding, act: str, text: str, now: datetime) -> 
     finding.due_at = finding.overdue_at = None
     db.session.flush()
     if settled:
-        told = build_message(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
-        send_notification(_answerers(finding, now), told, handing_over.url(finding), now)
+        notification = build_message(DROPPED if act == "drop" else notifications.CLOSED, finding=finding.code)
+        send_notification(_answerers(finding, now), notification, handing_over.url(finding), now)
         _lift(by, finding, now)
 
 
@@ -377,8 +377,8 @@ def hold_payments(by: Actor, finding: Finding, now: datetime) -> None:
     )
     db.session.flush()
     journal.write_audit_entry(by, "finding.hold", finding.ref, now, project=finding.about_code)
-    words = build_message(HELD, finding=finding.code, about=finding.about_code)
-    _disclose(finding, "finding.hold", words, now)
+    message = build_message(HELD, finding=finding.code, about=finding.about_code)
+    _disclose(finding, "finding.hold", message, now)
 
 
 def _lift(by: Actor, finding: Finding, now: datetime) -> None:
@@ -388,8 +388,8 @@ def _lift(by: Actor, finding: Finding, now: datetime) -> None:
         return
     hold.lifted_at = now
     journal.write_audit_entry(by, "finding.lift_hold", finding.ref, now, project=finding.about_code)
-    words = build_message(LIFTED, finding=finding.code, about=finding.about_code)
-    _disclose(finding, "finding.hold_lifted", words, now)
+    message = build_message(LIFTED, finding=finding.code, about=finding.about_code)
+    _disclose(finding, "finding.hold_lifted", message, now)
 
 
 def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
@@ -405,17 +405,20 @@ def disclose_overdue(by: Actor, finding: Finding, now: datetime) -> None:
             return
     finding.overdue_at = now
     journal.write_audit_entry(by, "finding.overdue", finding.ref, now, state=finding.state)
-    other = _taken_over(finding, now) if finding.state == "answered" else {}
-    words = build_message(
-        LATE_TAKEN_OVER if other else LATE[finding.state], finding=finding.code, due=finding.due_at, **other
+    takeover = _taken_over(finding, now) if finding.state == "answered" else {}
+    message = build_message(
+        LATE_TAKEN_OVER if takeover else LATE[finding.state],
+        finding=finding.code,
+        due=finding.due_at,
+        **takeover,
     )
     facts: dict[str, Any] = {}
     if finding.pending and finding.pending != [finding_rules.ANY_HANDLER]:
-        words = build_message(
+        message = build_message(
             LATE_ADDRESSEES, finding=finding.code, n=len(finding.pending), due=finding.due_at
         )
         facts["addressees"] = finding.pending
-    _disclose(finding, "finding.overdue", words, now, **facts)
+    _disclose(finding, "finding.overdue", message, now, **facts)
     escalation_actions.start_escalation(finding, now)
     if finding.state == "answered":
         _lift(by, finding, now)

@@ -21,28 +21,33 @@ def of_answers(project_id: int, now: datetime) -> Iterator[None]:
 
     The deadline restarts if all reviewers changed.
     """
-    waiting = [(one, review_queries.free(one, now)) for one in review_queries.answered(project_id)]
+    waiting = [
+        (answered_finding, review_queries.free(answered_finding, now))
+        for answered_finding in review_queries.answered(project_id)
+    ]
     yield
     for finding, before in waiting:
         after = review_queries.free(finding, now)
         if after and not after & before:
             finding.due_at, finding.overdue_at = places.due_after(now, rules.REVIEW_DAYS), None
-        told = build_message(notifications.TAKEN_OVER, finding=finding.code, due=finding.due_at)
+        message = build_message(notifications.TAKEN_OVER, finding=finding.code, due=finding.due_at)
         if finding.due_at and finding.due_at > now:
-            send_notification(after - before, told, url(finding), now)
+            send_notification(after - before, message, url(finding), now)
         if before and not after:
             ask_for_another(finding, now)
 
 
 def ask_for_another(finding: Finding, now: datetime) -> None:
     """Notify officers and administrators if a finding's review falls to a role in which nobody is eligible."""
-    whose = review_queries.turn(finding, now)
-    if whose in rules.TAKE_OVER and not review_queries.free(finding, now):
-        told = build_message(
-            notifications.NOBODY_LOOKS, finding=finding.code, holder=build_message(rules.REVIEWERS[whose])
+    reviewer_role = review_queries.turn(finding, now)
+    if reviewer_role in rules.TAKE_OVER and not review_queries.free(finding, now):
+        message = build_message(
+            notifications.NOBODY_LOOKS,
+            finding=finding.code,
+            holder=build_message(rules.REVIEWERS[reviewer_role]),
         )
-        people = {one.person_id for one in holders(finding.path, now, ("officer", "admin"))}
-        send_notification(people, told, url(finding), now, at_once=True)
+        people = {holder.person_id for holder in holders(finding.path, now, ("officer", "admin"))}
+        send_notification(people, message, url(finding), now, at_once=True)
 
 
 def url(finding: Finding) -> str:

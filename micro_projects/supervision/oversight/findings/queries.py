@@ -45,8 +45,8 @@ def about(kind: str, code: str) -> SubjectRow:
 
 def finding(code: str) -> Finding:
     """Return the finding with this code. Raises `Refused` (404) if there is none."""
-    there: Finding | None = db.session.scalar(*_finding(code))
-    return require_found(there, rules.NO_FINDING)
+    row: Finding | None = db.session.scalar(*_finding(code))
+    return require_found(row, rules.NO_FINDING)
 
 
 @built_once
@@ -101,7 +101,7 @@ def last_chances(findings: Sequence[Finding]) -> dict[int, datetime]:
     """Return, by finding id, when its second answer was rejected, after which the contractor's rectification period
     no longer restarts. Other findings are omitted.
     """
-    keys = [(one.id, rules.MEND_ANEW * len(one.offices)) for one in findings if one.rounds >= rules.MEND_ANEW]
+    keys = [(row.id, rules.MEND_ANEW * len(row.offices)) for row in findings if row.rounds >= rules.MEND_ANEW]
     query = select(FindingReview.finding_id, FindingReview.at).where(
         tuple_(FindingReview.finding_id, FindingReview.number).in_(keys), ~FindingReview.settled
     )
@@ -142,8 +142,8 @@ def _shown(query: Select[Finding, str]) -> Sequence[Shown]:
 
 def _named(query: Select[Finding, str]) -> Select[Finding, str]:
     """Join a findings query to the raiser, load the display text and order it newest first."""
-    named = query.join(Person, Person.id == Finding.raised_by)
-    return named.options(undefer(Finding.told)).order_by(Finding.id.desc())
+    joined = query.join(Person, Person.id == Finding.raised_by)
+    return joined.options(undefer(Finding.told)).order_by(Finding.id.desc())
 
 
 class Word(NamedTuple):
@@ -161,17 +161,23 @@ class Word(NamedTuple):
 def words(finding_id: int) -> list[Word]:
     """Return a finding's answers and reviews, oldest first, with redaction applied."""
     answers, reviews = list_answers(finding_id), list_reviews(finding_id)
-    said = [Word(a.at, name, a.by_id, text, a.file_id, None) for a, name, text in answers]
-    said += [Word(r.at, name, r.by_id, text, None, r.settled) for r, name, text in reviews]
-    return sorted(said, key=lambda word: word.at)
+    responses = [
+        Word(answer.at, name, answer.by_id, text, answer.file_id, None) for answer, name, text in answers
+    ]
+    responses += [
+        Word(review.at, name, review.by_id, text, None, review.settled) for review, name, text in reviews
+    ]
+    return sorted(responses, key=lambda response: response.at)
 
 
 @built_once
 def _written(finding_id: int, *, model: Any) -> Select[Any, str, str]:
     """Build the query for a finding's answers or reviews (`model`), with author name and redacted text."""
-    told = telling.redact_column(model.text, Finding.about_kind, Finding.about_id, "finding.", "words")
+    redacted_text = telling.redact_column(
+        model.text, Finding.about_kind, Finding.about_id, "finding.", "words"
+    )
     return (
-        select(model, Person.public_name, told)
+        select(model, Person.public_name, redacted_text)
         .join(Finding, Finding.id == model.finding_id)
         .join(Person, Person.id == model.by_id)
         .where(model.finding_id == finding_id)

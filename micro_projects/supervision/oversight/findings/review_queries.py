@@ -42,10 +42,10 @@ def _turn_of(finding_id: int, today: date) -> Select[str]:
 
 def reviewers(finding: Finding, now: datetime) -> set[int]:
     """Return the ids of the people responsible for reviewing a finding's answer, including recused ones."""
-    whose = turn(finding, now)
-    if whose == "raiser":
+    role = turn(finding, now)
+    if role == "raiser":
         return {finding.raised_by}
-    query = _in(whose, day(now)).where(Finding.id == finding.id, SubjectRow.id == Finding.id)
+    query = _in(role, day(now)).where(Finding.id == finding.id, SubjectRow.id == Finding.id)
     return set(db.session.scalars(query))
 
 
@@ -74,11 +74,11 @@ def waits_for(person_id: int, today: date) -> ColumnElement[bool]:
 
     The query must join the finding's `SubjectRow`.
     """
-    theirs = {office: _is_in(office, today, person_id) for office in RAISED_AS}
-    whose = case({"raiser": Finding.raised_by == person_id, **theirs}, value=_turn(today))
+    holds_role = {office: _is_in(office, today, person_id) for office in RAISED_AS}
+    is_reviewer = case({"raiser": Finding.raised_by == person_id, **holds_role}, value=_turn(today))
     own = and_(Finding.raised_by == person_id, Finding.raised_as != "supervisor")
     interested = select(Project.id).where(Project.id == Finding.about_id, has_interest(person_id)).exists()
-    return and_(Finding.state == "answered", whose, or_(own, ~interested))
+    return and_(Finding.state == "answered", is_reviewer, or_(own, ~interested))
 
 
 def day(now: datetime) -> date:
@@ -90,17 +90,17 @@ def _turn(today: date) -> ColumnElement[str]:
     """Return the SQL expression for who reviews a finding's answer: the person who raised it while still in their
     role, else that role's other holders, else the supervisory committee or an auditor.
     """
-    there = partial(_in, today=today)
-    stays = [and_(Finding.raised_as == one, _is_in(one, today, Finding.raised_by)) for one in RAISED_AS]
-    same = [(and_(Finding.raised_as == one, there(one).exists()), one) for one in RAISED_AS]
-    others = [(there(one).exists(), one) for one in TAKE_OVER]
+    select_holders = partial(_in, today=today)
+    stays = [and_(Finding.raised_as == role, _is_in(role, today, Finding.raised_by)) for role in RAISED_AS]
+    same = [(and_(Finding.raised_as == role, select_holders(role).exists()), role) for role in RAISED_AS]
+    others = [(select_holders(role).exists(), role) for role in TAKE_OVER]
     return case((or_(*stays), "raiser"), *same, *others, else_=TAKE_OVER[0])
 
 
 def _is_in(office: str, today: date, person_id: Any) -> ColumnElement[bool]:
     """Return the SQL condition that the person is an eligible reviewer of the outer finding in role `office`."""
-    there = _in(office, today)
-    return there.where(there.selected_columns[0] == person_id).exists()
+    holders = _in(office, today)
+    return holders.where(holders.selected_columns[0] == person_id).exists()
 
 
 def _in(office: str, today: date) -> Select[int]:

@@ -52,23 +52,23 @@ def name_addressees(offices: list[str]) -> str:
 @allow("finding.raise")
 def raise_form(kind: str, code: str) -> Any:
     """Show the form for raising a finding about a subject."""
-    about = findings.about(kind, code)
-    return _raise_page(about, _raise_form(about))
+    subject = findings.about(kind, code)
+    return _raise_page(subject, _raise_form(subject))
 
 
-def _raise_form(about: SubjectRow) -> forms.Raise:
+def _raise_form(subject: SubjectRow) -> forms.Raise:
     """Check permission and build the new-finding form, with the severities and hold option that suit the user's
     role.
     """
-    who = get_actor()
-    permit(who, "finding.raise", about.place_id, about.path)
-    office = rules.raises_as(who, about.path)
+    actor = get_actor()
+    permit(actor, "finding.raise", subject.place_id, subject.path)
+    office = rules.raises_as(actor, subject.path)
     if office == "auditor":
         return forms.Raise(severities=("note", "defect", "serious"), holds=False)
     if office == "affairs":
         return forms.Raise(severities=("question", "note", "defect", "serious"), holds=False)
     # Keep a submitted "hold" so that it is rejected rather than silently ignored.
-    holds = about.kind == "project" and ("hold" in request.form or _has_hold_left(about.id))
+    holds = subject.kind == "project" and ("hold" in request.form or _has_hold_left(subject.id))
     return forms.Raise(severities=("note", "defect", "serious"), holds=holds)
 
 
@@ -77,14 +77,14 @@ def _has_hold_left(project_id: int) -> bool:
     return findings.holds_of(get_actor().id, project_id) < rules.HOLDS_EACH
 
 
-def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = None) -> str:
+def _raise_page(subject: SubjectRow, form: forms.Raise, refused: Refused | None = None) -> str:
     """Render the new-finding form with any error."""
     return render_template(
         "supervision/oversight/raise.html",
-        about=about,
-        described=_described(about.kind, about.id, about.code),
+        about=subject,
+        described=_described(subject.kind, subject.id, subject.code),
         form=form,
-        is_supervisor=not rules.office_of(get_actor(), about.path),
+        is_supervisor=not rules.office_of(get_actor(), subject.path),
         extra=format_refusal_lines(refused),
     )
 
@@ -93,30 +93,30 @@ def _raise_page(about: SubjectRow, form: forms.Raise, refused: Refused | None = 
 @allow("finding.raise")
 def raise_finding(kind: str, code: str) -> Any:
     """Process the new-finding form, placing a payment hold if requested, and redirect to the finding."""
-    about = findings.about(kind, code)
-    form = _raise_form(about)
+    subject = findings.about(kind, code)
+    form = _raise_form(subject)
     return handle_form(
         form,
-        lambda at: _raise(about, form, at).code,
+        lambda at: _raise(subject, form, at).code,
         lambda refused: _raise_page(findings.about(kind, code), form, refused),
         lambda made_code: url_for("oversight.finding", code=made_code),
         within=publish,
     )
 
 
-def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
+def _raise(subject: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
     """Create and return the finding from the form, linking the visit or payment in the query string and placing any
     hold.
     """
     visit = request.args.get("visit", "")
-    seen = queries.inspection(visit) if visit else None
-    made = actions.raise_finding(
+    inspection = queries.inspection(visit) if visit else None
+    finding = actions.raise_finding(
         get_actor(),
-        about,
+        subject,
         form.severity.data,
         form.text.data,
         at,
-        inspection=seen if seen and seen.project_id == about.id else None,
+        inspection=inspection if inspection and inspection.project_id == subject.id else None,
         photo=form.photo.prepared,
         alt=form.alt.data or "",
         payment=parse_integer(request.args.get("payment", "")),
@@ -127,8 +127,8 @@ def _raise(about: SubjectRow, form: forms.Raise, at: datetime) -> Finding:
         documents=form.list_documents(),
     )
     if "hold" in form and form.hold.data:
-        actions.hold_payments(get_actor(), made, at)
-    return made
+        actions.hold_payments(get_actor(), finding, at)
+    return finding
 
 
 @bp.get("/findings/<code>")
@@ -138,41 +138,47 @@ def finding(code: str) -> Any:
     return _page(findings.finding(code))
 
 
-def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
+def _page(finding: Finding, *, form: Any = None, refused: Refused | None = None) -> str:
     """Render a finding's page with the forms the current user may use.
 
     `form` and `refused` redisplay a failed submission.
     """
-    who = get_actor_or_none()
-    answers = findings.list_answers(one.id)
-    reviews = findings.list_reviews(one.id)
-    recoveries = recovery_queries.list_recoveries(one.id)
+    actor = get_actor_or_none()
+    answers = findings.list_answers(finding.id)
+    reviews = findings.list_reviews(finding.id)
+    recoveries = recovery_queries.list_recoveries(finding.id)
     recovered = Money.sum(amount for amount, _posting, stands in recoveries if stands)
-    record_version(one.rounds)
-    review = one.state != "closed" and actions.may_review(who, one, now())
-    own = who is not None and who.id == one.raised_by
-    serves = who is not None and one.about_kind == "project" and queries.may_supervise(one.about_id, who.id)
-    holds = serves and one.state != "closed" and not (one.unreviewed or rules.hold_ends(one.rounds))
+    record_version(finding.rounds)
+    review = finding.state != "closed" and actions.may_review(actor, finding, now())
+    own = actor is not None and actor.id == finding.raised_by
+    serves = (
+        actor is not None
+        and finding.about_kind == "project"
+        and queries.may_supervise(finding.about_id, actor.id)
+    )
+    holds = (
+        serves and finding.state != "closed" and not (finding.unreviewed or rules.hold_ends(finding.rounds))
+    )
     return render_template(
         "supervision/oversight/finding.html",
-        finding=one,
-        described=_described(one.about_kind, one.about_id, one.about_code),
-        by=names([one.raised_by]).get(one.raised_by, ""),
+        finding=finding,
+        described=_described(finding.about_kind, finding.about_id, finding.about_code),
+        by=names([finding.raised_by]).get(finding.raised_by, ""),
         history=sorted([*answers, *reviews], key=lambda row: row[0].number),
-        attachments=findings.list_attachments(one.id),
+        attachments=findings.list_attachments(finding.id),
         recoveries=recoveries,
         recovered=recovered,
-        recovery_form=_build_recovery_form(one, recovered, form),
+        recovery_form=_build_recovery_form(finding, recovered, form),
         recovery_failed=isinstance(form, forms.RecoveryForm),
-        files=by_ids([one.file_id, *(row[0].file_id for row in answers)]),
-        hold=findings.hold_of(one.id) if one.state != "closed" else None,
-        answer_form=_build_answer_form(one, form),
-        review_form=_own(form, forms.Review) if review and one.state == "answered" else None,
+        files=by_ids([finding.file_id, *(row[0].file_id for row in answers)]),
+        hold=findings.hold_of(finding.id) if finding.state != "closed" else None,
+        answer_form=_build_answer_form(finding, form),
+        review_form=_own(form, forms.Review) if review and finding.state == "answered" else None,
         drop_form=_own(form, forms.Drop)
-        if review and own and one.state == "raised" and not (one.answers or recovered)
+        if review and own and finding.state == "raised" and not (finding.answers or recovered)
         else None,
-        may_hold=holds and _has_hold_left(one.about_id),
-        reviewer=review_queries.turn(one, now()) if one.state == "answered" else "",
+        may_hold=holds and _has_hold_left(finding.about_id),
+        reviewer=review_queries.turn(finding, now()) if finding.state == "answered" else "",
         extra=format_refusal_lines(refused),
         now=now(),
         rules=rules,
@@ -181,9 +187,9 @@ def _page(one: Finding, *, form: Any = None, refused: Refused | None = None) -> 
     )
 
 
-def _build_answer_form(one: Finding, submitted: Any) -> forms.Answer | None:
+def _build_answer_form(finding: Finding, submitted: Any) -> forms.Answer | None:
     """Return the answer form with the addressees for which the user may answer, if there are any."""
-    offices = addressees.list_answerable(get_actor_or_none(), one)
+    offices = addressees.list_answerable(get_actor_or_none(), finding)
     if not offices:
         return None
     form: forms.Answer = _own(submitted, forms.Answer)
@@ -191,12 +197,12 @@ def _build_answer_form(one: Finding, submitted: Any) -> forms.Answer | None:
     return form
 
 
-def _build_recovery_form(one: Finding, recovered: Money, submitted: Any) -> forms.RecoveryForm | None:
+def _build_recovery_form(finding: Finding, recovered: Money, submitted: Any) -> forms.RecoveryForm | None:
     """Return the recovery form, latest contractor first, if the user may book money on the finding."""
-    allowed = may(get_actor_or_none(), "finding.record_recovery", one.place_id, one.path)
-    if not allowed or one.dropped or one.amount == recovered:
+    allowed = may(get_actor_or_none(), "finding.record_recovery", finding.place_id, finding.path)
+    if not allowed or finding.dropped or finding.amount == recovered:
         return None
-    payers = recovery_queries.list_payers(one.about_id)
+    payers = recovery_queries.list_payers(finding.about_id)
     form: forms.RecoveryForm = _own(submitted, forms.RecoveryForm)
     form.contract.choices = [SelectChoice(str(number), name) for number, name in enumerate(payers, 1)][::-1]
     return form if payers else None
@@ -213,12 +219,12 @@ def answer(code: str) -> Any:
     """Process a written answer to a finding."""
     form = forms.Answer()
 
-    def write(one: Finding, at: datetime) -> None:
+    def write(finding: Finding, at: datetime) -> None:
         """Record the answer, unless a round of answers ended since the form was shown."""
-        require_unchanged(one.rounds)
+        require_unchanged(finding.rounds)
         actions.answer(
             get_actor(),
-            one,
+            finding,
             form.text.data,
             at,
             photo=form.photo.prepared,
@@ -236,11 +242,11 @@ def review(code: str) -> Any:
     """Process the review that accepts a finding's answer or sends it back."""
     form = forms.Review()
 
-    def write(one: Finding, at: datetime) -> None:
+    def write(finding: Finding, at: datetime) -> None:
         """Close the finding or send it back, unless another answer was added since the form was shown."""
-        require_unchanged(one.rounds)
+        require_unchanged(finding.rounds)
         done = actions.close if form.outcome.data == "close" else actions.send_back
-        done(get_actor(), one, form.text.data or "", at)
+        done(get_actor(), finding, form.text.data or "", at)
 
     return _written(code, form, write)
 
@@ -253,8 +259,8 @@ def record_recovery(code: str) -> Any:
     return _written(
         code,
         form,
-        lambda one, at: recovery_actions.record_recovery(
-            get_actor(), one, form.contract.data, form.amount.data or ZERO, form.reference.data, at
+        lambda finding, at: recovery_actions.record_recovery(
+            get_actor(), finding, form.contract.data, form.amount.data or ZERO, form.reference.data, at
         ),
     )
 
@@ -264,7 +270,7 @@ def record_recovery(code: str) -> Any:
 def drop(code: str) -> Any:
     """Process the withdrawal of an unanswered finding."""
     form = forms.Drop()
-    return _written(code, form, lambda one, at: actions.drop(get_actor(), one, form.text.data, at))
+    return _written(code, form, lambda finding, at: actions.drop(get_actor(), finding, form.text.data, at))
 
 
 @bp.post("/findings/<code>/hold")
@@ -278,10 +284,10 @@ def hold(code: str) -> Any:
 
 def _written(code: str, form: Any, write: Callable[[Finding, datetime], None]) -> Any:
     """Process a form by running `write` on the finding, previewing what it publishes, then redirect to the finding."""
-    one = findings.finding(code)
+    finding = findings.finding(code)
     return handle_form(
         form,
-        lambda at: write(one, at),
+        lambda at: write(finding, at),
         lambda refused: _page(findings.finding(code), form=form, refused=refused),
         url_for("oversight.finding", code=code),
         within=publish,
@@ -311,5 +317,7 @@ def _described(kind: str, subject_id: int, code: str) -> Described:
     """Return a subject's title and URL, falling back to its code without a link."""
     if not letter_hooks.describe_subjects.is_implemented(kind):
         return Described(code, "")
-    found: Described = letter_hooks.describe_subjects(kind, [subject_id]).get(subject_id, Described(code, ""))
-    return found
+    description: Described = letter_hooks.describe_subjects(kind, [subject_id]).get(
+        subject_id, Described(code, "")
+    )
+    return description

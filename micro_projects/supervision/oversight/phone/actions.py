@@ -29,9 +29,9 @@ def once(
     `write` returns the ids of the new site visit, milestone check and service request entry; exactly one is set.
     """
     permit(by, "supervision.tasks", project.place_id, project.path)
-    seen = phone_queries.address_of(key, by.id)
-    if seen:
-        return seen
+    existing_url = phone_queries.address_of(key, by.id)
+    if existing_url:
+        return existing_url
     require(db.session.get(PhoneEntry, key) is None, rules.NOT_FROM_PHONE)  # the key belongs to another user
     visit, check, *turn = write()
     entry = PhoneEntry(

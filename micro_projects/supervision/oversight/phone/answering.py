@@ -37,8 +37,8 @@ def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -
     sent = forms.Sent()
     require(sent.validate(), rules.NOT_FROM_PHONE)
     key: str = sent.key.data
-    if seen := phone_queries.address_of(key, get_actor().id):
-        return jsonify(url=seen)
+    if existing_url := phone_queries.address_of(key, get_actor().id):
+        return jsonify(url=existing_url)
     if not form.validate():
         drop(form, again=False)
         return jsonify(title=" ".join(said_wrong(form)), detail=""), 422
@@ -47,7 +47,7 @@ def received(project: IsSubject, form: Form, write: Callable[[datetime], Ids]) -
             url = phone_actions.once(get_actor(), project, key, sent.at, lambda: write(now), now)
     except Unseen as unseen:
         drop(form, again=False)
-        return jsonify(read=[one.sentence.chinese() for one in unseen.would]), 409
+        return jsonify(read=[preview.sentence.chinese() for preview in unseen.would]), 409
     except BaseException as error:
         if not may_be_written(error):
             drop(form, again=False)

@@ -21,13 +21,15 @@ SHORT = 30
 
 def today(person_id: int, projects: Sequence[Own]) -> list[Task]:
     """Return a supervisor's inspections, reviews, visits and reports to do, most urgent first."""
-    serving = {one.seat.project_id: one for one in projects if one.seat.state == "serving"}
-    found = [*_turns(person_id, serving), *_reviews(person_id)]
-    found += [
-        _visit(one) for one in serving.values() if one.project_state in REPORTED and not one.stands_aside
+    serving = {project.seat.project_id: project for project in projects if project.seat.state == "serving"}
+    tasks = [*_turns(person_id, serving), *_reviews(person_id)]
+    tasks += [
+        _visit(project)
+        for project in serving.values()
+        if project.project_state in REPORTED and not project.stands_aside
     ]
-    found += [_report(one) for one in projects if one.seat.asked_at is not None]
-    return in_order(found)
+    tasks += [_report(project) for project in projects if project.seat.asked_at is not None]
+    return in_order(tasks)
 
 
 def in_order(found: Sequence[Task]) -> list[Task]:
@@ -45,15 +47,15 @@ def _turns(person_id: int, serving: Mapping[int, Own]) -> list[Task]:
     return [_turn(serving[turn.project_id], turn) for turn in phone_queries.turns(list(serving), person_id)]
 
 
-def _turn(about: Own, turn: Turn) -> Task:
+def _turn(project: Own, turn: Turn) -> Task:
     """Build the task to inspect a milestone or to co-sign a project's acceptance."""
     what = _(WAITS[turn.what]) % {"title": turn.title}
     if turn.number is None:
         return Task(
             what,
-            url_for("projects.cosign", code=about.code),
-            about.title,
-            about.location,
+            url_for("projects.cosign", code=project.code),
+            project.title,
+            project.location,
             _("带上验收清单逐项看；有一项不合格就写明。"),
             turn.due_at,
             True,
@@ -61,9 +63,9 @@ def _turn(about: Own, turn: Turn) -> Task:
         )
     return Task(
         what,
-        url_for("oversight.phone_check", code=about.code, number=turn.number),
-        about.title,
-        about.location,
+        url_for("oversight.phone_check", code=project.code, number=turn.number),
+        project.title,
+        project.location,
         _("要看到的是：%(evidence)s", evidence=turn.evidence or _("完成情况")),
         turn.due_at,
         True,
@@ -71,14 +73,14 @@ def _turn(about: Own, turn: Turn) -> Task:
     )
 
 
-def _visit(about: Own) -> Task:
+def _visit(project: Own) -> Task:
     """Build the routine site-visit task, recommended within `rules.VISIT_DAYS` of the last visit."""
-    last = about.seen_on or about.seat.state_since.astimezone(ZONE).date()
+    last = project.seen_on or project.seat.state_since.astimezone(ZONE).date()
     return Task(
         _("到现场看看"),
-        url_for("oversight.phone_visit", code=about.code),
-        about.title,
-        about.location,
+        url_for("oversight.phone_visit", code=project.code),
+        project.title,
+        project.location,
         _("带手机，照清单查看六项，拍一两张照片。"),
         midnight(last, ZONE, rules.VISIT_DAYS + 1),
         False,
@@ -90,25 +92,28 @@ def _reviews(person_id: int) -> list[Task]:
     """Return a task for each finding whose answer the person must review."""
     return [
         Task(
-            _("复查：%(text)s", text=one.told if len(one.told) <= SHORT else f"{one.told[:SHORT]}…"),
-            url_for("oversight.finding", code=one.code),
+            _(
+                "复查：%(text)s",
+                text=finding.told if len(finding.told) <= SHORT else f"{finding.told[:SHORT]}…",
+            ),
+            url_for("oversight.finding", code=finding.code),
             "",
             "",
             _("对照书面答复到现场看，改好了就了结，没改好就退回。"),
-            one.due_at,
+            finding.due_at,
             True,
             False,
         )
-        for one in phone_queries.answered(person_id)
+        for finding in phone_queries.answered(person_id)
     ]
 
 
-def _report(about: Own) -> Task:
+def _report(project: Own) -> Task:
     """Build the task to write the final supervision report."""
     return Task(
         _("写三句话的监督小结"),
-        url_for("oversight.report_form", code=about.code),
-        about.title,
+        url_for("oversight.report_form", code=project.code),
+        project.title,
         "",
         _("看了什么、哪里好、哪里不好。"),
         None,

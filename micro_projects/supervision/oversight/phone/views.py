@@ -52,10 +52,14 @@ They import each other by unversioned names, so browsers must revalidate them.
 def tasks_page() -> Any:
     """Show the current user's field tasks, from supervision and other packages."""
     own, at = phone_queries.own(get_actor().id), now()
-    others = [one for told in oversight_hooks.collect_phone_tasks.emit(get_actor(), at) for one in told]
-    every = tasks.in_order([*tasks.today(get_actor().id, own), *others])
+    others = [
+        task
+        for hook_tasks in oversight_hooks.collect_phone_tasks.emit(get_actor(), at)
+        for task in hook_tasks
+    ]
+    all_tasks = tasks.in_order([*tasks.today(get_actor().id, own), *others])
     return render_template(
-        "supervision/oversight/tasks.html", own=own, tasks=every, round=bool(others), now=at, **phone()
+        "supervision/oversight/tasks.html", own=own, tasks=all_tasks, round=bool(others), now=at, **phone()
     )
 
 
@@ -90,13 +94,13 @@ def script(name: str) -> Any:
 @allow("inspection.record")
 def phone_visit(code: str) -> Any:
     """Show the offline-capable site visit form to a serving supervisor."""
-    about = projects.project(code)
-    inspection_actions.require_serving(get_actor(), about)
+    project = projects.project(code)
+    inspection_actions.require_serving(get_actor(), project)
     form = forms.Visit(visited_on=now().astimezone(ZONE).date())
-    sentence = for_phone(inspection_actions.VISITED, code=code, title=about.title)
+    sentence = for_phone(inspection_actions.VISITED, code=code, title=project.title)
     return render_template(
         "supervision/oversight/visit_form.html",
-        project=about,
+        project=project,
         form=form,
         rules=rules,
         sentence=sentence,
@@ -108,31 +112,33 @@ def phone_visit(code: str) -> Any:
 @allow("supervision.tasks")
 def send_visit(code: str) -> Any:
     """Store a site visit submitted from a phone, idempotently, and respond with JSON."""
-    about, form = projects.project(code), forms.Visit()
+    project, form = projects.project(code), forms.Visit()
 
     def write(at: datetime) -> Ids:
         """Record the submitted site visit and return (its id, None)."""
-        said = (form.visited_on.data, form.found(), form.text.data or "", form.photos())
-        return inspection_actions.record(get_actor(), about, *said, at).id, None
+        values = (form.visited_on.data, form.found(), form.text.data or "", form.photos())
+        return inspection_actions.record(get_actor(), project, *values, at).id, None
 
-    return received(about, form, write)
+    return received(project, form, write)
 
 
 @bp.get("/supervise/<code>/milestones/<int:number>")
 @allow("inspection.record")
 def phone_check(code: str, number: int) -> Any:
     """Show the offline-capable milestone inspection form with the contractor's evidence."""
-    about = projects.project(code)
-    inspection_actions.require_serving(get_actor(), about)
-    one = projects.milestone(about.id, number)
-    record_version(evidence_queries.handed_in(one.id))
+    project = projects.project(code)
+    inspection_actions.require_serving(get_actor(), project)
+    milestone = projects.milestone(project.id, number)
+    record_version(evidence_queries.handed_in(milestone.id))
     return render_template(
         "supervision/oversight/check_form.html",
-        project=about,
-        milestone=one,
-        shown=evidence_queries.shown(one.id),
+        project=project,
+        milestone=milestone,
+        shown=evidence_queries.shown(milestone.id),
         form=Inspect(),
-        sentence=for_phone(milestone_actions.NOT_PASSED, code=code, title=about.title, milestone=one.title),
+        sentence=for_phone(
+            milestone_actions.NOT_PASSED, code=code, title=project.title, milestone=milestone.title
+        ),
         **phone(),
     )
 
@@ -141,17 +147,17 @@ def phone_check(code: str, number: int) -> Any:
 @allow("supervision.tasks")
 def send_check(code: str, number: int) -> Any:
     """Store a milestone inspection submitted from a phone, idempotently, and respond with JSON."""
-    about, form = projects.project(code), Inspect()
-    one = projects.milestone(about.id, number)
+    project, form = projects.project(code), Inspect()
+    milestone = projects.milestone(project.id, number)
 
     def write(at: datetime) -> Ids:
         """Record the milestone inspection, unless the evidence has changed since the form was shown, and return
         (None, its id).
         """
-        require_unchanged(evidence_queries.handed_in(one.id))
-        photo = attach_project_file(about, form.photo.prepared, form.alt.data or "", at)
-        said = (form.passed.data == "yes", form.text.data or "", at, photo)
-        milestone_actions.inspect(get_actor(), about, one, *said, untrue=form.untrue.data)
-        return None, phone_queries.newest_check(one.id, get_actor().id)
+        require_unchanged(evidence_queries.handed_in(milestone.id))
+        photo = attach_project_file(project, form.photo.prepared, form.alt.data or "", at)
+        values = (form.passed.data == "yes", form.text.data or "", at, photo)
+        milestone_actions.inspect(get_actor(), project, milestone, *values, untrue=form.untrue.data)
+        return None, phone_queries.newest_check(milestone.id, get_actor().id)
 
-    return received(about, form, write)
+    return received(project, form, write)

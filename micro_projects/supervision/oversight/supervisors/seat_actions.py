@@ -57,22 +57,24 @@ def prepare_lot(
     require(project.state not in PROJECT.finals, NOT_RUNNING)
     require(now >= call.consent_until, rules.CALL_RUNNING, until=call.consent_until)
     require(number_due_at > now, rules.NUMBER_KNOWN)
-    require(all(lot.drawn_at for lot in queries.lots(project.id)), rules.LOT_WAITS)
+    require(all(draw.drawn_at for draw in queries.lots(project.id)), rules.LOT_WAITS)
     seats = queries.seats(project.id)
     require(sum(seat.state == "serving" for seat in seats) < rules.SEATS, rules.NO_SEAT)
     tiers = _population(project, {seat.person_id for seat in seats}, call.load, now)
     require(tiers, rules.NOBODY)
-    lot = lots.prepare(by, queries.PURPOSE, project.subject, sorted(tiers), number_source, number_due_at, now)
+    draw = lots.prepare(
+        by, queries.PURPOSE, project.subject, sorted(tiers), number_source, number_due_at, now
+    )
     grid = seat_queries.grid_of(project)
     lived = seat_queries.homes(project, grid, tiers)
     candidates = {
-        person: Candidate(lot_id=lot.id, person_id=person, tier=tier, **lived[person]._asdict())
+        person: Candidate(lot_id=draw.id, person_id=person, tier=tier, **lived[person]._asdict())
         for person, tier in tiers.items()
     }
     db.session.add_all(candidates.values())
     call.lot_due_at = call.overdue_at = None
-    _disclose_population(project, lot, candidates, grid, now)
-    return lot
+    _disclose_population(project, draw, candidates, grid, now)
+    return draw
 
 
 def nobody_stands(project: Project, load: int, now: datetime) -> bool:
@@ -91,16 +93,16 @@ def _population(project: Project, taken: set[int], load: int, now: datetime) -> 
         "neighbour": queries.neighbouring_council(project.path, now),
     }
     everybody = set().union(*by_tier.values())
-    kept_out = _kept_out(project, now) | seat_queries.full(everybody, load)
-    free = {tier: sorted(people - kept_out) for tier, people in by_tier.items()}
+    barred = _kept_out(project, now) | seat_queries.full(everybody, load)
+    free = {tier: sorted(people - barred) for tier, people in by_tier.items()}
     return seat_rules.population(free, taken, rules.POPULATION)
 
 
 def _disclose_population(
-    project: Project, lot: Lot, candidates: Mapping[int, Candidate], grid: str, now: datetime
+    project: Project, draw: Lot, candidates: Mapping[int, Candidate], grid: str, now: datetime
 ) -> None:
     """Publish a draw's candidates by anonymous code, and notify each of their own code."""
-    tiers = [one.tier for one in candidates.values()]
+    tiers = [candidate.tier for candidate in candidates.values()]
     sentence = build_message(
         POPULATION,
         **named(project),
@@ -109,21 +111,21 @@ def _disclose_population(
         neighbours=tiers.count("neighbour"),
     )
     # Codes are unique to this draw and known only to their owners.
-    by_code = {place.code: candidates[place.member_id] for place in notices.lot_places(lot.id)}
+    by_code = {place.code: candidates[place.member_id] for place in notices.lot_places(draw.id)}
     facts = {
         "grid": grid or None,
-        "households": {code: one.household for code, one in by_code.items()},
-        "in_grid": sorted(code for code, one in by_code.items() if one.near),
-        "lot": lot.code,
+        "households": {code: candidate.household for code, candidate in by_code.items()},
+        "in_grid": sorted(code for code, candidate in by_code.items() if candidate.near),
+        "lot": draw.code,
         "places": rules.SEATS,
-        "tiers": {code: one.tier for code, one in by_code.items()},
+        "tiers": {code: candidate.tier for code, candidate in by_code.items()},
     }
     disclose_about(project, "supervision.population", sentence, at=now, facts=facts)
     which, where = named(project), url(project)
     with batch_notifications():
-        for code, one in by_code.items():
+        for code, candidate in by_code.items():
             send_notification(
-                [one.person_id], build_message(notifications.IN_LOT, **which, lot_code=code), where, now
+                [candidate.person_id], build_message(notifications.IN_LOT, **which, lot_code=code), where, now
             )
 
 
@@ -136,11 +138,14 @@ def drawn(lot: Lot, members: Sequence[int], by: Actor, now: datetime) -> None:
     if project.state in PROJECT.finals:
         return
     tiers = queries.candidates(lot.id)
-    kept_out = _kept_out(project, now)
+    barred = _kept_out(project, now)
     first = len(queries.seats(project.id)) + 1
-    order = [person for person in seat_rules.ranked(members, tiers) if person not in kept_out]
+    order = [person for person in seat_rules.ranked(members, tiers) if person not in barred]
     since = SEAT.start, bulk.encode_instant(now)
-    rows = [(project.id, one, lot.id, tiers[one], rank, *since) for rank, one in enumerate(order, first)]
+    rows = [
+        (project.id, person_id, lot.id, tiers[person_id], rank, *since)
+        for rank, person_id in enumerate(order, first)
+    ]
     bulk.insert_rows(Supervisor, "project_id person_id lot_id tier rank state state_since", rows)
     with handing_over.of_answers(project.id, now):
         _fill(by, project, now)
@@ -212,23 +217,29 @@ def _fill(by: Actor, project: Project, now: datetime) -> int:
     many were seated. If a seat stays free, set the deadline for another draw.
     """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
-    reserve = [who for who, seat in seats.items() if _waits(seat)]
-    kept_out = _kept_out(project, now) | tied_to_winner(project.id, reserve, now)
+    reserve = [person_id for person_id, seat in seats.items() if _waits(seat)]
+    barred = _kept_out(project, now) | tied_to_winner(project.id, reserve, now)
     gone = seat_queries.gone(project.id, now)
-    for who in reserve:
-        if who in kept_out or who in gone:
-            _end(by, seats[who], "conflict" if who in kept_out else "office", now)
-    known = seat_queries.drawn(project.id)
+    for person_id in reserve:
+        if person_id in barred or person_id in gone:
+            _end(by, seats[person_id], "conflict" if person_id in barred else "office", now)
+    drawn_by_person = seat_queries.drawn(project.id)
     call = queries.supervision(project.id)
     full = seat_queries.full(seats, call.load)
-    serving = [known[who].standing for who, seat in seats.items() if seat.state == "serving"]
-    waiting = [one.standing for who, one in known.items() if _waits(seats.get(who)) and who not in full]
+    serving = [
+        drawn_by_person[person_id].standing for person_id, seat in seats.items() if seat.state == "serving"
+    ]
+    waiting = [
+        candidate.standing
+        for person_id, candidate in drawn_by_person.items()
+        if _waits(seats.get(person_id)) and person_id not in full
+    ]
     chosen = seat_rules.seated(waiting, serving, max(0, rules.SEATS - len(serving)))
-    for one in chosen:
-        _seat(by, project, seats[int(one.who)], now)
+    for candidate in chosen:
+        _seat(by, project, seats[int(candidate.who)], now)
     if len(serving) + len(chosen) >= rules.SEATS:
         call.lot_due_at = call.overdue_at = None
-    elif all(lot.drawn_at for lot in queries.lots(project.id)):
+    elif all(draw.drawn_at for draw in queries.lots(project.id)):
         call.lot_due_at, call.overdue_at = places.due_after(now, rules.LOT_DAYS), None
     return len(chosen)
 
@@ -275,23 +286,30 @@ def _disclose_seats(project: Project, text: str, now: datetime, **facts: str | i
     seating.
     """
     seats = {seat.person_id: seat for seat in queries.seats(project.id)}
-    known = seat_queries.drawn(project.id)
+    drawn_by_person = seat_queries.drawn(project.id)
     states = [seat.state for seat in seats.values()]
     counted = {"serving": states.count("serving"), "reserve": states.count("reserve")}
-    whole = {k: v for k, v in facts.items() if isinstance(v, int)}
+    numeric_facts = {key: value for key, value in facts.items() if isinstance(value, int)}
     full = seat_queries.full(seats, queries.supervision(project.id).load)
-    told = {
-        "in_office": _codes(known, {who for who, seat in seats.items() if seat.state == "serving"}),
-        "left_office": _codes(known, {who for who, seat in seats.items() if _left(seat)}),
-        "passed_over": _codes(known, {who for who in known if _cannot(seats.get(who), who in full)}),
+    code_facts = {
+        "in_office": _codes(
+            drawn_by_person, {person_id for person_id, seat in seats.items() if seat.state == "serving"}
+        ),
+        "left_office": _codes(
+            drawn_by_person, {person_id for person_id, seat in seats.items() if _left(seat)}
+        ),
+        "passed_over": _codes(
+            drawn_by_person,
+            {person_id for person_id in drawn_by_person if _cannot(seats.get(person_id), person_id in full)},
+        ),
     }
-    sentence = build_message(text, **named(project), **counted, **whole)
-    disclose_about(project, "supervision.seats", sentence, at=now, facts={**counted, **facts, **told})
+    sentence = build_message(text, **named(project), **counted, **numeric_facts)
+    disclose_about(project, "supervision.seats", sentence, at=now, facts={**counted, **facts, **code_facts})
 
 
-def _codes(known: Mapping[int, Drawn], people: set[int]) -> list[str]:
+def _codes(drawn_by_person: Mapping[int, Drawn], people: set[int]) -> list[str]:
     """Return the sorted anonymous codes under which these people appear in a project's supervisor draws."""
-    return sorted(known[who].code for who in people)
+    return sorted(drawn_by_person[person_id].code for person_id in people)
 
 
 def _left(seat: Supervisor) -> bool:

@@ -47,15 +47,15 @@ def homes(project: Project, grid: str, people: Collection[int]) -> Mapping[int, 
         .where(RollEntry.person_id.in_(people), RollEntry.removed_at.is_(None))
     )
     listed = {
-        person: (code, f"{place}:{door}" if door else f"person:{person}")
-        for person, code, place, door in db.session.execute(query)
+        person: (code, f"{place}:{household}" if household else f"person:{person}")
+        for person, code, place, household in db.session.execute(query)
     }
-    found = {}
+    by_person = {}
     for person in people:
-        code, door = listed.get(person, (None, f"person:{person}"))
-        token = vault().index("household", f"{project.code}:{door}").hex()[:16]
-        found[person] = Home(bool(grid) and code == grid, token)
-    return found
+        code, household = listed.get(person, (None, f"person:{person}"))
+        token = vault().index("household", f"{project.code}:{household}").hex()[:16]
+        by_person[person] = Home(bool(grid) and code == grid, token)
+    return by_person
 
 
 class Drawn(NamedTuple):
@@ -71,8 +71,10 @@ def drawn(project_id: int) -> dict[int, Drawn]:
     public code and seating details.
     """
     return {
-        one.person_id: Drawn(code, Standing(one.person_id, one.tier, one.near, one.household))
-        for code, one in db.session.execute(*_drawn(project_id))
+        candidate.person_id: Drawn(
+            code, Standing(candidate.person_id, candidate.tier, candidate.near, candidate.household)
+        )
+        for code, candidate in db.session.execute(*_drawn(project_id))
     }
 
 

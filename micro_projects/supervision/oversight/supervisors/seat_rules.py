@@ -55,21 +55,21 @@ def seated(waiting: Sequence[Standing], serving: Sequence[Standing], free: int) 
     """
     taken: list[Standing] = []
     for tier in TIERS:
-        here = [one for one in waiting if one.tier == tier]
+        in_tier = [candidate for candidate in waiting if candidate.tier == tier]
         left = free - len(taken)
-        taken += here if len(here) <= left else _mixed(here, [*serving, *taken], left)
+        taken += in_tier if len(in_tier) <= left else _mixed(in_tier, [*serving, *taken], left)
     return taken
 
 
-def _mixed(here: Sequence[Standing], beside: Sequence[Standing], free: int) -> list[Standing]:
-    """Return the first `free` supervisor candidates of `here`, swapped if needed to include a resident of the
+def _mixed(in_tier: Sequence[Standing], beside: Sequence[Standing], free: int) -> list[Standing]:
+    """Return the first `free` supervisor candidates of `in_tier`, swapped if needed to include a resident of the
     project's grid and a second household. `beside` are already seated.
     """
-    chosen, others = list(here[:free]), here[free:]
-    for better in (_near, _apart):
-        if not better([*beside, *chosen]):
-            chosen = _changed(chosen, others, beside, better)
-            others = [one for one in here if one not in chosen]
+    chosen, others = list(in_tier[:free]), in_tier[free:]
+    for criterion in (_near, _apart):
+        if not criterion([*beside, *chosen]):
+            chosen = _changed(chosen, others, beside, criterion)
+            others = [candidate for candidate in in_tier if candidate not in chosen]
     return chosen
 
 
@@ -77,29 +77,29 @@ def _changed(
     chosen: list[Standing],
     others: Sequence[Standing],
     beside: Sequence[Standing],
-    better: Callable[[Sequence[Standing]], bool],
+    criterion: Callable[[Sequence[Standing]], bool],
 ) -> list[Standing]:
     """Return the `chosen` supervisor candidates with one, as late as possible, swapped for the first of `others`
-    who makes the group satisfy `better`.
+    who makes the group satisfy `criterion`.
 
     `beside` are already seated. The swap never loses the only resident of the project's grid; without a suitable
     one, `chosen` is returned unchanged.
     """
     had = _near([*beside, *chosen])
-    for one in (one for one in others if better([*beside, *chosen, one])):
+    for candidate in (candidate for candidate in others if criterion([*beside, *chosen, candidate])):
         for spared in reversed(chosen):
-            tried = [*(kept for kept in chosen if kept != spared), one]
-            whole = [*beside, *tried]
-            if better(whole) and _near(whole) >= had:
+            tried = [*(kept for kept in chosen if kept != spared), candidate]
+            group = [*beside, *tried]
+            if criterion(group) and _near(group) >= had:
                 return tried
     return chosen
 
 
 def _near(group: Sequence[Standing]) -> bool:
     """Return whether any of these supervisor candidates lives in the project's grid."""
-    return any(one.near for one in group)
+    return any(candidate.near for candidate in group)
 
 
 def _apart(group: Sequence[Standing]) -> bool:
     """Return whether these supervisor candidates come from more than one household."""
-    return len({one.household for one in group}) > 1
+    return len({candidate.household for candidate in group}) > 1

@@ -88,11 +88,11 @@ def withdraw(by: Actor, project: Project, now: datetime) -> None:
 
 def interested(project: Project) -> set[int]:
     """Return the ids of people with a conflict of interest in the project or its proposal."""
-    found: set[int] = {project.author_id} if project.author_id else set()
+    person_ids: set[int] = {project.author_id} if project.author_id else set()
     for kind, subject_id in (("project", project.id), ("proposal", project.proposal_id)):
         if subject_id and journal_hooks.find_interested_people.is_implemented(kind):
-            found |= journal_hooks.find_interested_people(kind, subject_id)
-    return found
+            person_ids |= journal_hooks.find_interested_people(kind, subject_id)
+    return person_ids
 
 
 def related(project: Project) -> set[int]:
@@ -108,8 +108,8 @@ def disclose_overdue(by: Actor, call: Supervision, now: datetime, *, nobody: boo
     permit(by, "supervision.disclose_overdue", project.place_id, project.path)
     due, call.overdue_at = call.lot_due_at, now
     journal.write_audit_entry(by, "supervision.disclose_overdue", project.ref, now)
-    words = build_message(NOBODY if nobody else LATE, **named(project), due=due)
-    disclose_about(project, "supervision.overdue", words, at=now)
+    message = build_message(NOBODY if nobody else LATE, **named(project), due=due)
+    disclose_about(project, "supervision.overdue", message, at=now)
 
 
 def named(project: Project) -> dict[str, str]:

@@ -37,21 +37,21 @@ from micro_projects.web.transactions import begin_write
 @allow("oversight.read")
 def project(code: str) -> Any:
     """Show a project's supervisors, site visits, findings and reports."""
-    about = projects.project(code)
-    seats, after = queries.seats_shown(about.id), paging.after_id()
+    project = projects.project(code)
+    seats, after = queries.seats_shown(project.id), paging.after_id()
     return render_template(
         "supervision/oversight/supervisors/project.html",
-        project=about,
-        call=queries.call_of(about.id),
+        project=project,
+        call=queries.call_of(project.id),
         seats=seats,
-        visits=paging.page(queries.visits(about.id, paging.SIZE + 1, after), lambda one: one.inspection.id),
+        visits=paging.page(queries.visits(project.id, paging.SIZE + 1, after), lambda row: row.inspection.id),
         after=after,
-        findings=finding_queries.of_subject(about.id),
-        held=finding_queries.holds(about.id),
-        lots=queries.lots(about.id),
-        reports=report_queries.told(about.id),
+        findings=finding_queries.of_subject(project.id),
+        held=finding_queries.holds(project.id),
+        lots=queries.lots(project.id),
+        reports=report_queries.told(project.id),
         late_report=now() - timedelta(days=2 * rules.REPORT_DAYS),
-        mine=_mine(about, seats),
+        mine=_mine(project, seats),
         now=now(),
         rules=rules,
         seat_states=SEAT_STATES,
@@ -60,18 +60,20 @@ def project(code: str) -> Any:
     )
 
 
-def _mine(about: Project, seats: Any) -> dict[str, bool]:
+def _mine(project: Project, seats: Any) -> dict[str, bool]:
     """Return flags for which supervision buttons to show the current user."""
-    who = get_actor_or_none()
-    serves = who is not None and any(s.person_id == who.person_id and s.state == "serving" for s in seats)
+    actor = get_actor_or_none()
+    serves = actor is not None and any(
+        seat.person_id == actor.person_id and seat.state == "serving" for seat in seats
+    )
     return {
         "serves": serves,
-        "stands_aside": who is not None and serves and not queries.may_supervise(about.id, who.id),
-        "raises": serves or (who is not None and bool(rules.office_of(who, about.path))),
-        "prepares": about.state not in PROJECT.finals
-        and may(who, "supervision.prepare_lot", about.place_id, about.path),
-        "follows": who is not None and follows(who.id, about.id),
-        "on_roll": may(who, "supervision.consent", about.place_id, about.path),
+        "stands_aside": actor is not None and serves and not queries.may_supervise(project.id, actor.id),
+        "raises": serves or (actor is not None and bool(rules.office_of(actor, project.path))),
+        "prepares": project.state not in PROJECT.finals
+        and may(actor, "supervision.prepare_lot", project.place_id, project.path),
+        "follows": actor is not None and follows(actor.id, project.id),
+        "on_roll": may(actor, "supervision.consent", project.place_id, project.path),
     }
 
 
@@ -82,17 +84,17 @@ def call(code: str) -> Any:
     return _call(projects.project(code), forms.Consent())
 
 
-def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -> str:
+def _call(project: Project, form: forms.Consent, refused: Refused | None = None) -> str:
     """Render the call for supervisors with the user's eligibility and any error."""
-    who, called = get_actor_or_none(), queries.supervision(about.id)
+    actor, called = get_actor_or_none(), queries.supervision(project.id)
     return render_template(
         "supervision/oversight/supervisors/call.html",
-        project=about,
+        project=project,
         call=called,
         form=form,
-        count=queries.consents(about.id),
-        mine=queries.consent(about.id, who.id) if who else None,
-        why_not=_why_not(about, called.load),
+        count=queries.consents(project.id),
+        mine=queries.consent(project.id, actor.id) if actor else None,
+        why_not=_why_not(project, called.load),
         extra=format_refusal_lines(refused),
         now=now(),
         seats=rules.SEATS,
@@ -100,30 +102,30 @@ def _call(about: Project, form: forms.Consent, refused: Refused | None = None) -
     )
 
 
-def _why_not(about: Project, load: int) -> str:
+def _why_not(project: Project, load: int) -> str:
     """Return why the current user cannot volunteer to supervise the project: ``not_on_roll``, ``handles`` (a staff
     role), ``full`` or ``interested``. Empty if they can or are not signed in.
     """
-    who = get_actor_or_none()
-    if who is None:
+    actor = get_actor_or_none()
+    if actor is None:
         return ""
-    if not may(who, "supervision.consent", about.place_id, about.path):
+    if not may(actor, "supervision.consent", project.place_id, project.path):
         return "not_on_roll"
-    if who.is_bound_by(rules.NOT_FREE):
+    if actor.is_bound_by(rules.NOT_FREE):
         return "handles"
-    if "supervisor" in who.roles and seat_queries.full([who.id], load):
+    if "supervisor" in actor.roles and seat_queries.full([actor.id], load):
         return "full"
-    return "interested" if who.id in actions.related(about) else ""
+    return "interested" if actor.id in actions.related(project) else ""
 
 
 @bp.post("/projects/<code>/supervise")
 @allow("supervision.consent")
 def consent(code: str) -> Any:
     """Process the current user's application to supervise the project."""
-    about, form = projects.project(code), forms.Consent()
+    project, form = projects.project(code), forms.Consent()
     return handle_form(
         form,
-        lambda at: actions.consent(get_actor(), about, at),
+        lambda at: actions.consent(get_actor(), project, at),
         lambda refused: _call(projects.project(code), form, refused),
         url_for("oversight.call", code=code),
         within=begin_write,
@@ -143,31 +145,31 @@ def withdraw(code: str) -> Any:
 @allow("supervision.prepare_lot")
 def lot(code: str) -> Any:
     """Show or process the form that prepares a supervisor draw by naming its public number."""
-    about, form = projects.project(code), forms.PrepareLot()
-    permit(get_actor(), "supervision.prepare_lot", about.place_id, about.path)
+    project, form = projects.project(code), forms.PrepareLot()
+    permit(get_actor(), "supervision.prepare_lot", project.place_id, project.path)
 
     def prepare(at: datetime) -> str:
         """Prepare the draw from the form and return its code."""
         if form.planned_on.data:
-            announce_date(get_actor(), about, form.planned_on.data, at)
+            announce_date(get_actor(), project, form.planned_on.data, at)
         due = forms.local(form.number_due_at.data, ZONE)
-        return seat_actions.prepare_lot(get_actor(), about, form.number_source.data, due, at).code
+        return seat_actions.prepare_lot(get_actor(), project, form.number_source.data, due, at).code
 
-    def page(refused: Refused | None) -> str:
+    def render_form(refused: Refused | None) -> str:
         """Render the draw preparation form with any error."""
         return render_template(
             "supervision/oversight/supervisors/lot.html",
-            project=about,
-            call=queries.supervision(about.id),
-            asks_date=can_purchase(about),
+            project=project,
+            call=queries.supervision(project.id),
+            asks_date=can_purchase(project),
             form=form,
-            count=queries.consents(about.id),
+            count=queries.consents(project.id),
             extra=format_refusal_lines(refused),
             now=now(),
             rules=rules,
         )
 
-    return handle_form(form, prepare, page, lambda made: f"/lots/{made}")
+    return handle_form(form, prepare, render_form, lambda draw_code: f"/lots/{draw_code}")
 
 
 @bp.post("/projects/<code>/supervise/leave")
@@ -186,11 +188,11 @@ def visit_form(code: str) -> Any:
     return redirect(url_for("oversight.phone_visit", code=code))
 
 
-def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = None) -> str:
+def _visit_page(project: Project, form: forms.Visit, refused: Refused | None = None) -> str:
     """Render the site visit form, without offline scripts, with any error."""
     return render_template(
         "supervision/oversight/visit_form.html",
-        project=about,
+        project=project,
         form=form,
         rules=rules,
         extra=format_refusal_lines(refused),
@@ -202,14 +204,14 @@ def _visit_page(about: Project, form: forms.Visit, refused: Refused | None = Non
 @allow("inspection.record")
 def record_visit(code: str) -> Any:
     """Store a site visit submitted as an ordinary form. Photos are decoded before the write transaction."""
-    about, form = projects.project(code), forms.Visit()
+    project, form = projects.project(code), forms.Visit()
     return handle_form(
         form,
         lambda at: inspection_actions.record(
-            get_actor(), about, form.visited_on.data, form.found(), form.text.data or "", form.photos(), at
+            get_actor(), project, form.visited_on.data, form.found(), form.text.data or "", form.photos(), at
         ),
         lambda refused: _visit_page(projects.project(code), form, refused),
-        lambda made: url_for("oversight.visit", code=made.code),
+        lambda inspection: url_for("oversight.visit", code=inspection.code),
         within=publish,
     )
 
@@ -218,16 +220,16 @@ def record_visit(code: str) -> Any:
 @allow("oversight.read")
 def visit(code: str) -> Any:
     """Show a site visit with its checklist and photos."""
-    made = queries.inspection(code)
-    who = get_actor_or_none()
+    inspection = queries.inspection(code)
+    actor = get_actor_or_none()
     return render_template(
         "supervision/oversight/supervisors/visit.html",
-        visit=made,
-        phone=phone_queries.of_visit(made.id),
-        project=projects.by_id(made.project_id),
-        by=names([made.by_id]).get(made.by_id, ""),
-        items=queries.items(made.id),
-        photos=queries.photos(made.id),
-        own=who is not None and who.person_id == made.by_id,
+        visit=inspection,
+        phone=phone_queries.of_visit(inspection.id),
+        project=projects.by_id(inspection.project_id),
+        by=names([inspection.by_id]).get(inspection.by_id, ""),
+        items=queries.items(inspection.id),
+        photos=queries.photos(inspection.id),
+        own=actor is not None and actor.person_id == inspection.by_id,
         rules=rules,
     )

@@ -50,12 +50,12 @@ def record(
     require_serving(by, project)
     born = project.born_at.astimezone(ZONE).date()
     require(born <= visited_on <= now.astimezone(ZONE).date(), rules.FUTURE_VISIT)
-    seen = {
-        item: word
-        for item, word in found.items()
-        if item in rules.CHECKS_BY_KIND[project.paperwork] and word in rules.FOUND
+    checklist = {
+        item: result
+        for item, result in found.items()
+        if item in rules.CHECKS_BY_KIND[project.paperwork] and result in rules.FOUND
     }
-    require(text.strip() or any(word != "unseen" for word in seen.values()), rules.NOTHING_SEEN)
+    require(text.strip() or any(result != "unseen" for result in checklist.values()), rules.NOTHING_SEEN)
     number = queries.next_visit(project.id)
     visit = Inspection(
         code=f"{project.code}-V{number}",
@@ -69,25 +69,30 @@ def record(
     db.session.add(visit)
     db.session.flush()
     db.session.add_all(
-        InspectionItem(inspection_id=visit.id, item=item, found=word) for item, word in seen.items()
+        InspectionItem(inspection_id=visit.id, item=item, found=result) for item, result in checklist.items()
     )
-    kept = [
+    files = [
         attach_file(by, ready, project.ref, project.place_id, project.path, alt, now) for ready, alt in photos
     ]
-    db.session.add_all(InspectionPhoto(inspection_id=visit.id, file_id=file.id) for file in kept)
+    db.session.add_all(InspectionPhoto(inspection_id=visit.id, file_id=file.id) for file in files)
     db.session.flush()
     journal.write_audit_entry(
-        by, "inspection.record", project.ref, now, visit=visit.code, wrong=list(seen.values()).count("no")
+        by,
+        "inspection.record",
+        project.ref,
+        now,
+        visit=visit.code,
+        wrong=list(checklist.values()).count("no"),
     )
-    _disclose(project, visit, seen, kept, now)
+    _disclose(project, visit, checklist, files, now)
     return visit
 
 
 def _disclose(
-    project: Project, visit: Inspection, seen: Mapping[str, str], photos: Sequence[File], now: datetime
+    project: Project, visit: Inspection, checklist: Mapping[str, str], photos: Sequence[File], now: datetime
 ) -> None:
     """Publish a site visit's checklist results, photo hashes and notes."""
-    words = list(seen.values())
+    results = list(checklist.values())
     disclose_about(
         project,
         "inspection",
@@ -95,13 +100,13 @@ def _disclose(
             VISITED,
             code=project.code,
             title=project.title,
-            seen=len(words) - words.count("unseen"),
-            wrong=words.count("no"),
+            seen=len(results) - results.count("unseen"),
+            wrong=results.count("no"),
             photos=len(photos),
         ),
         at=now,
         facts={
-            "found": dict(seen),
+            "found": dict(checklist),
             "photos": [photo.sha256.hex() for photo in photos],
             "visit": visit.code,
             "visited_on": visit.visited_on.isoformat(),

@@ -32,18 +32,27 @@ ASKED = ("worker", "officer")
 @allow("oversight.read")
 def guide(code: str) -> Any:
     """Show the supervisors' guide, with a confirmation button for a serving supervisor."""
-    about, who = projects.project(code), get_actor_or_none()
-    seats = queries.seats(about.id) if who else []
-    mine = next((s for s in seats if who and s.person_id == who.id and s.state == "serving"), None)
+    project, actor = projects.project(code), get_actor_or_none()
+    seats = queries.seats(project.id) if actor else []
+    own_seat = next(
+        (seat for seat in seats if actor and seat.person_id == actor.id and seat.state == "serving"), None
+    )
     return render_template(
-        "supervision/oversight/guide.html", project=about, words=guide_words, who=_whom(about), mine=mine
+        "supervision/oversight/guide.html",
+        project=project,
+        words=guide_words,
+        who=_whom(project),
+        mine=own_seat,
     )
 
 
-def _whom(about: Project) -> list[tuple[str, str]]:
+def _whom(project: Project) -> list[tuple[str, str]]:
     """Return (role label, holders' names) for the staff whom the project's supervisors can contact."""
-    found = people.holders(about.path, now(), ASKED)
-    return [(_(ROLES[role]), _("、").join(one.name for one in found if one.role == role)) for role in ASKED]
+    holders = people.holders(project.path, now(), ASKED)
+    return [
+        (_(ROLES[role]), _("、").join(holder.name for holder in holders if holder.role == role))
+        for role in ASKED
+    ]
 
 
 @bp.post("/projects/<code>/supervise/guide")
@@ -71,33 +80,38 @@ def guide_large(code: str) -> Any:
 
 def _sheet(code: str, *, large: bool) -> Document:
     """Build the supervisors' guide document for a project."""
-    whole = page_queries.load_project_page(code)
-    about = whole.project
+    page = page_queries.load_project_page(code)
+    project = page.project
     parts = (
-        (_("查看要点"), guide_words.LOOK_AT[about.kind]),
+        (_("查看要点"), guide_words.LOOK_AT[project.kind]),
         (_("您可以"), guide_words.MAY),
         (_("请不要"), guide_words.NOT),
     )
-    pieces = [documents.facts([(_("项目"), f"{about.code} {about.title}"), (_("地点"), about.location)])]
+    pieces = [
+        documents.facts([(_("项目"), f"{project.code} {project.title}"), (_("地点"), project.location)])
+    ]
     for title, listed in parts:
         pieces += [documents.heading(title), documents.numbered([_(line) for line in listed])]
-    pieces += [documents.heading(_("有事找谁")), documents.facts(_whom(about))]
-    return Document(_("居民监督员须知"), whole.place_name, code, about.born_at, pieces, large=large)
+    pieces += [documents.heading(_("有事找谁")), documents.facts(_whom(project))]
+    return Document(_("居民监督员须知"), page.place_name, code, project.born_at, pieces, large=large)
 
 
 @bp.route("/projects/<code>/supervise/report", methods=["GET", "POST"])
 @allow("supervision.report")
 def report_form(code: str) -> Any:
     """Show or process the form for a supervisor's final report."""
-    about, form = projects.project(code), forms.Report()
-    report_queries.seat(about.id, get_actor().id)
+    project, form = projects.project(code), forms.Report()
+    report_queries.seat(project.id, get_actor().id)
     return handle_form(
         form,
         lambda at: report_actions.report(
-            get_actor(), about, form.looked.data, form.good.data, form.wrong.data, at
+            get_actor(), project, form.looked.data, form.good.data, form.wrong.data, at
         ),
         lambda refused: render_template(
-            "supervision/oversight/report.html", project=about, form=form, extra=format_refusal_lines(refused)
+            "supervision/oversight/report.html",
+            project=project,
+            form=form,
+            extra=format_refusal_lines(refused),
         ),
         url_for("oversight.project", code=code),
         within=publish,

@@ -25,8 +25,8 @@ def visit_sheet(code: str) -> Any:
 
 def _visit(code: str) -> Document:
     """Build a project's blank site visit checklist document."""
-    whole = page_queries.load_project_page(code)
-    project, contract = whole.project, whole.contract
+    page = page_queries.load_project_page(code)
+    project, contract = page.project, page.contract
     columns = [
         (_("序号"), "text"),
         (_("查看内容"), "text"),
@@ -45,7 +45,7 @@ def _visit(code: str) -> Document:
             [
                 (_("项目"), f"{project.code} {project.title}"),
                 (_("地点"), project.location),
-                (_("承接单位"), whole.contractor.name if whole.contractor else ""),
+                (_("承接单位"), page.contractor.name if page.contractor else ""),
                 (_("计划完工"), day(contract.ends_on) if contract else ""),
             ]
         ),
@@ -54,5 +54,5 @@ def _visit(code: str) -> Document:
         documents.prose(_("拍照时请不要拍到别人的脸和门牌。")),
         documents.signatures([_("居民监督员"), _("查看日期")]),
     ]
-    dated = contract.at if contract else datetime(whole.year, 1, 1, tzinfo=ZONE)
-    return Document(_("监督员现场查看清单"), whole.place_name, project.code, dated, pieces)
+    dated = contract.at if contract else datetime(page.year, 1, 1, tzinfo=ZONE)
+    return Document(_("监督员现场查看清单"), page.place_name, project.code, dated, pieces)

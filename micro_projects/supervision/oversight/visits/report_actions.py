@@ -39,9 +39,9 @@ def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now:
     seat = report_queries.seat(project.id, by.id)
     require(seat.state == "ended" or project.state in rules.REPORTING, rules.REPORT_EARLY)
     require(db.session.get(SupervisorReport, seat.id) is None, rules.REPORTED_ALREADY)
-    words = {"looked": looked.strip(), "good": good.strip(), "wrong": wrong.strip()}
-    require(all(words.values()), rules.SAYS_NOTHING)
-    db.session.add(SupervisorReport(supervisor_id=seat.id, at=now, **words))
+    sections = {"looked": looked.strip(), "good": good.strip(), "wrong": wrong.strip()}
+    require(all(sections.values()), rules.SAYS_NOTHING)
+    db.session.add(SupervisorReport(supervisor_id=seat.id, at=now, **sections))
     db.session.flush()
     journal.write_audit_entry(by, "supervision.report", project.ref, now)
     visits = report_queries.visits_by(project.id, by.id)
@@ -52,7 +52,7 @@ def report(by: Actor, project: Project, looked: str, good: str, wrong: str, now:
         at=now,
         facts={"visits": visits},
         # Each text is a separate part so that names in it can be redacted.
-        attachments={name: ("text/plain", text.encode()) for name, text in words.items()},
+        attachments={name: ("text/plain", text.encode()) for name, text in sections.items()},
     )
 
 

@@ -50,8 +50,8 @@ def seat(project_id: int, person_id: int) -> Supervisor:
 def to_ask() -> Sequence[tuple[Supervisor, datetime]]:
     """Return (seat, due since) for supervisors whose report is due and who have not been asked."""
     return [
-        (one, one.state_since if one.state == "ended" else since)
-        for one, since in db.session.execute(*_to_ask())
+        (supervisor, supervisor.state_since if supervisor.state == "ended" else since)
+        for supervisor, since in db.session.execute(*_to_ask())
     ]
 
 

@@ -23,29 +23,32 @@ def check_batches(case: Case, ledgers: dict[str, Ledger], unseen: Unseen) -> Ite
 
     def check_transfer(entry: Entry) -> Iterator[ReportLine]:
         """Compare an incoming transfer with the outgoing posting that it cites."""
-        taker, giver = cycle_of(entry), shape.text(entry.facts, "other_batch")
+        receiving_batch, giving_batch = cycle_of(entry), shape.text(entry.facts, "other_batch")
         number = shape.number(entry.facts, "other_posting", 1)
-        ledger = ledgers.get(giver, Ledger(giver))
-        sent = ledger.postings.get(number) or ledger.monthly.get(number)
-        redacted = "transfer_out" in unseen.before(f"cycle:{giver}", case.place(entry))
+        ledger = ledgers.get(giving_batch, Ledger(giving_batch))
+        outgoing = ledger.postings.get(number) or ledger.monthly.get(number)
+        redacted = "transfer_out" in unseen.before(f"cycle:{giving_batch}", case.place(entry))
         for line in shape.get_list(entry.facts, "postings"):
-            got = posting_of(line, entry.subject)
+            incoming = posting_of(line, entry.subject)
             allowed = (
-                giver != taker
-                and _strip_batch(giver) == _strip_batch(taker)
-                and (giver, number) not in received
+                giving_batch != receiving_batch
+                and _strip_batch(giving_batch) == _strip_batch(receiving_batch)
+                and (giving_batch, number) not in received
             )
-            received.add((giver, number))
-            if allowed and sent is None and (redacted or not case.logs[entry.log].whole):
-                yield report_unchecked(entry.where, "transfer_unknown", cycle=giver[:64], number=number)
+            received.add((giving_batch, number))
+            if allowed and outgoing is None and (redacted or not case.logs[entry.log].whole):
+                yield report_unchecked(
+                    entry.where, "transfer_unknown", cycle=giving_batch[:64], number=number
+                )
             elif (
                 allowed
-                and sent
-                and (sent.act, sent.gives, sent.fen) == ("transfer_out", got.receives, got.fen)
+                and outgoing
+                and (outgoing.act, outgoing.gives, outgoing.fen)
+                == ("transfer_out", incoming.receives, incoming.fen)
             ):
                 yield Checked(1)
             else:
-                yield fault(entry.where, "transfer_other", cycle=giver[:64], number=number)
+                yield fault(entry.where, "transfer_other", cycle=giving_batch[:64], number=number)
 
     yield from check_each_entry(case, check_grant, "money.open")
     yield from check_each_entry(case, check_transfer, "money.transfer_in")

@@ -28,50 +28,52 @@ OTHER_KEY = ("known_other_key", "sheet_key", "no_keys_read", "no_handover")
 
 def consistency(case: Case) -> Iterator[ReportLine]:
     """Check each log against the known checkpoints and its predecessor, and report unproven keys."""
-    begun: list[tuple[str, str]] = []
+    predecessors: list[tuple[str, str]] = []
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Note the predecessor named by a successor log's first entry (`log.begun`) and return the verifier's
         report lines for that claim.
         """
-        begun.append((shape.text(entry.facts, "predecessor"), shape.text(entry.facts, "predecessor_origin")))
+        predecessors.append(
+            (shape.text(entry.facts, "predecessor"), shape.text(entry.facts, "predecessor_origin"))
+        )
         return _goes_on(case, entry)
 
-    yield from check_each_entry(case, look, "log.begun")
+    yield from check_each_entry(case, check_entry, "log.begun")
     for name in () if case.record.files is None else case.record.unsigned:
         # a bundle includes an unsigned log only if its successor lists its entries
         if not case.logs[name].size:
             yield fault(case.record.where(name, "checkpoint"), "missing")
     if not case.known:
         yield report_unchecked(case.record.name, "nothing_known")
-    proved: set[str] = {log.id for log in case.logs.values() if log.witnessed}
-    for known in case.known:
-        meant = _meant(case, known)
-        if not meant:
-            name = known.log or known.origin
-            succeeded = {name} & {log for one in begun for log in one}
-            say = report_unchecked if succeeded else fault  # a log that has a successor may be absent
-            yield say(case.record.name, "known_log_missing", log=name)
+    proven_log_ids: set[str] = {log.id for log in case.logs.values() if log.witnessed}
+    for trusted in case.known:
+        candidates = _meant(case, trusted)
+        if not candidates:
+            name = trusted.log or trusted.origin
+            succeeded = {name} & {log for predecessor in predecessors for log in predecessor}
+            report = report_unchecked if succeeded else fault  # a log that has a successor may be absent
+            yield report(case.record.name, "known_log_missing", log=name)
             continue
-        tried = [(log, list(_of(case, log, known))) for log in meant]
+        attempts = [(log, list(_of(case, log, trusted))) for log in candidates]
         # A bare size and root does not name a log, so one matching log is enough.
-        log, lines = min(tried, key=lambda one: sum(isinstance(line, Fault) for line in one[1]))
+        log, lines = min(attempts, key=lambda attempt: sum(isinstance(line, Fault) for line in attempt[1]))
         yield from lines
-        if _proves_key(known, lines):
-            proved.add(log.id)
+        if _proves_key(trusted, lines):
+            proven_log_ids.add(log.id)
     for log in case.logs.values():
-        if log.keys and log.id not in proved:
-            digits = ", ".join(_fingerprint(key) for key in log.keys)
-            yield report_unchecked(case.record.where(log.id, "key"), "key_unproved", fingerprint=digits)
+        if log.keys and log.id not in proven_log_ids:
+            fingerprints = ", ".join(_fingerprint(key) for key in log.keys)
+            yield report_unchecked(case.record.where(log.id, "key"), "key_unproved", fingerprint=fingerprints)
 
 
-def _proves_key(known: Known, lines: Sequence[ReportLine]) -> bool:
+def _proves_key(trusted: Known, lines: Sequence[ReportLine]) -> bool:
     """Return whether a checkpoint that the user supplied authenticates the log's signing key, given the report
     `lines` from comparing them.
 
     Only a printed notice or signed note can; a bare size and root does not identify the signer.
     """
-    if not known.fingerprint and not known.note:
+    if not trusted.fingerprint and not trusted.note:
         return False
     return not any(
         isinstance(line, Fault) or (isinstance(line, Cannot) and line.code in OTHER_KEY) for line in lines
@@ -81,7 +83,7 @@ def _proves_key(known: Known, lines: Sequence[ReportLine]) -> bool:
 def _fingerprint(key: bytes) -> str:
     """Return a key's fingerprint as printed on notices: four groups of eight hex digits."""
     digits = sha256(key).hexdigest()
-    return " ".join(digits[n : n + 8] for n in range(0, 32, 8))
+    return " ".join(digits[offset : offset + 8] for offset in range(0, 32, 8))
 
 
 def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
@@ -89,55 +91,55 @@ def _goes_on(case: Case, entry: Entry) -> Iterator[ReportLine]:
     predecessor's last signed root, and on that log's unsigned entries.
     """
     name, size = shape.text(entry.facts, "predecessor"), shape.number(entry.facts, "signed_size")
-    before = case.logs.get(name)
-    if entry.index or (before and case.place(entry)[0] != list(case.logs).index(name) + 1):
+    predecessor = case.logs.get(name)
+    if entry.index or (predecessor and case.place(entry)[0] != list(case.logs).index(name) + 1):
         yield fault(entry.where, "begun_elsewhere", log=name[:64])
-    if before is None or before.head is None or before.tree is None:
+    if predecessor is None or predecessor.head is None or predecessor.tree is None:
         yield report_unchecked(entry.where, "predecessor_missing", log=name[:64])
     elif size:
-        here = size <= before.size
-        if here and before.tree.root(size) == shape.digest(entry.facts, "signed_root"):
+        is_available = size <= predecessor.size
+        if is_available and predecessor.tree.root(size) == shape.digest(entry.facts, "signed_root"):
             yield Checked(1)
-        elif size <= before.head.size or (here and shape.text(entry.facts, "why") == "lost_key"):
+        elif size <= predecessor.head.size or (is_available and shape.text(entry.facts, "why") == "lost_key"):
             yield fault(entry.where, "predecessor_root", size=size)
         else:
             yield report_unchecked(
-                entry.where, "signed_lost", log=name[:64], first=before.head.size, last=size - 1
+                entry.where, "signed_lost", log=name[:64], first=predecessor.head.size, last=size - 1
             )
     yield from unsigned.told(case, entry)
 
 
-def _meant(case: Case, known: Known) -> list[Log]:
+def _meant(case: Case, trusted: Known) -> list[Log]:
     """Return the logs that a known checkpoint may refer to; all of them if it names none."""
     logs = case.logs.values()
-    if known.log:
-        return [log for log in logs if log.id == known.log]
-    if known.origin:  # match by id, so that a missing or renamed checkpoint cannot evade the comparison
-        return [log for log in logs if known.origin.endswith(f"/log/{log.id}")]
+    if trusted.log:
+        return [log for log in logs if log.id == trusted.log]
+    if trusted.origin:  # match by id, so that a missing or renamed checkpoint cannot evade the comparison
+        return [log for log in logs if trusted.origin.endswith(f"/log/{log.id}")]
     return list(logs)
 
 
-def _of(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
+def _of(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
     """Yield the verifier's report lines from comparing one log's root, and any key or content hash, with a
     checkpoint that the user supplied.
     """
     where = case.record.where(log.id, "checkpoint")
-    if known.note:
-        yield from _signed(case, log, known)
+    if trusted.note:
+        yield from _signed(case, log, trusted)
     if log.head is None:
         yield report_unchecked(where, "no_leaves")
-    elif known.size > log.head.size:
-        yield fault(where, "older", size=log.head.size, known=known.size)
+    elif trusted.size > log.head.size:
+        yield fault(where, "older", size=log.head.size, known=trusted.size)
     elif log.tree is None:
         yield report_unchecked(where, "no_leaves")
-    elif log.tree.root(known.size) != known.root:
-        yield fault(where, "forked", known=known.size)
+    elif log.tree.root(trusted.size) != trusted.root:
+        yield fault(where, "forked", known=trusted.size)
     else:
         yield Checked(1)
-    yield from _on_paper(case, log, known)
+    yield from _on_paper(case, log, trusted)
 
 
-def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
+def _signed(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
     """Yield a verifier fault unless the checkpoint note that the user supplied was signed by the log's key or a
     proven predecessor of it.
     """
@@ -148,57 +150,57 @@ def _signed(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
         yield fault(where, "no_cryptography")
         return
 
-    def signed(key: bytes) -> bool:
+    def is_signed_by(key: bytes) -> bool:
         """Return whether the checkpoint note that the user supplied is validly signed by this public key."""
         try:
-            return bool(note.open_note(known.note, [note.Verifier(known.origin, key)]))
+            return bool(note.open_note(trusted.note, [note.Verifier(trusted.origin, key)]))
         except note.BadNote:
             return False
 
-    yield from _by_key(case, log, known.size, signed, fault(where, "known_other_key"))
+    yield from _by_key(case, log, trusted.size, is_signed_by, fault(where, "known_other_key"))
 
 
 def _by_key(
-    case: Case, log: Log, size: int, is_known: Callable[[bytes], bool], other: Fault
+    case: Case, log: Log, size: int, is_trusted: Callable[[bytes], bool], mismatch: Fault
 ) -> Iterator[ReportLine]:
-    """Yield the verifier fault `other` unless the log's checkpoint was signed by a key that satisfies `is_known`,
+    """Yield the verifier fault `mismatch` unless the log's checkpoint was signed by a key that satisfies `is_trusted`,
     or by one rotated from it after log size `size`.
 
     If the log claims a rotation but has no proofs, report it as unchecked instead.
     """
     from micro_projects.verification.verifying import handovers  # needs cryptography
 
-    if any(is_known(key) for key in log.keys):
+    if any(is_trusted(key) for key in log.keys):
         return
     try:
-        shown = handovers.listed(case.record.handovers(log.id))
+        rotations = handovers.listed(case.record.handovers(log.id))
     except Broken:  # earlier releases provide no rotation proofs
-        yield report_unchecked(other.where, "no_handover") if case.rotated(log) else other
+        yield report_unchecked(mismatch.where, "no_handover") if case.rotated(log) else mismatch
         return
-    first = [key for key in handovers.named(shown) if is_known(key.public)]
-    if not any(key.public in log.keys for key in handovers.follow(first, shown, size)):
-        yield other
+    trusted_keys = [key for key in handovers.named(rotations) if is_trusted(key.public)]
+    if not any(key.public in log.keys for key in handovers.follow(trusted_keys, rotations, size)):
+        yield mismatch
 
 
-def _on_paper(case: Case, log: Log, known: Known) -> Iterator[ReportLine]:
+def _on_paper(case: Case, log: Log, trusted: Known) -> Iterator[ReportLine]:
     """Check the content hash and key fingerprint from a printed notice against the log."""
-    if known.index is not None:
-        found = log.contents.get(known.index)
-        where = case.record.where(log.id, f"disclosures/{known.index}.json")
-        if found is None:
-            yield report_unchecked(where, "sheet_entry_missing", index=known.index)
-        elif found != known.content:
-            yield fault(where, "sheet_content", index=known.index)
-    if known.fingerprint:
+    if trusted.index is not None:
+        content_hash = log.contents.get(trusted.index)
+        where = case.record.where(log.id, f"disclosures/{trusted.index}.json")
+        if content_hash is None:
+            yield report_unchecked(where, "sheet_entry_missing", index=trusted.index)
+        elif content_hash != trusted.content:
+            yield fault(where, "sheet_content", index=trusted.index)
+    if trusted.fingerprint:
         where = case.record.where(log.id, "key")
         if not log.keys:
             yield report_unchecked(where, "no_keys_read")
         else:
-            other = fault(where, "sheet_key", fingerprint=known.fingerprint)
+            mismatch = fault(where, "sheet_key", fingerprint=trusted.fingerprint)
             yield from _by_key(
                 case,
                 log,
-                known.size,
-                lambda key: sha256(key).hexdigest().startswith(known.fingerprint),
-                other,
+                trusted.size,
+                lambda key: sha256(key).hexdigest().startswith(trusted.fingerprint),
+                mismatch,
             )

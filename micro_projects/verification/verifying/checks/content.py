@@ -38,13 +38,13 @@ def content(
         yield fault(entry.where, "manifest_not_canonical")
         return
     parts = shape.mapping(told, "parts")
-    named = {shape.text(line, "name"): line for line in lines}
-    if len(named) != len(lines) or not all(PART_NAME.fullmatch(name) for name in named):
+    lines_by_name = {shape.text(line, "name"): line for line in lines}
+    if len(lines_by_name) != len(lines) or not all(PART_NAME.fullmatch(name) for name in lines_by_name):
         raise shape.Malformed("name")
-    for name in sorted(parts.keys() - named.keys()):
+    for name in sorted(parts.keys() - lines_by_name.keys()):
         yield fault(entry.where, "part_more", part=name[:64])
-    read: dict[str, bytes] = {}
-    for name, line in named.items():
+    bodies: dict[str, bytes] = {}
+    for name, line in lines_by_name.items():
         if parts.get(name) is None:
             log.withheld.append((entry.index, name, entry.where))
             entry.withheld.append(name)
@@ -54,9 +54,9 @@ def content(
             yield Checked(1)
             _keep(entry, name, body)
             if shape.text(line, "media") in AS_TEXT or name in ATTACHED:
-                read[name] = body
+                bodies[name] = body
     if record.files is not None:
-        log.told.append((entry, read))
+        log.told.append((entry, bodies))
 
 
 def _part(
@@ -83,8 +83,8 @@ def _part(
             return None
     size = shape.number(line, "size")
     salted = shape.digest(part, "salt") + body
-    wrong = len(body) != size or shape.number(part, "size") != size
-    if wrong or sha256(salted).digest() != shape.digest(line, "hash"):
+    size_differs = len(body) != size or shape.number(part, "size") != size
+    if size_differs or sha256(salted).digest() != shape.digest(line, "hash"):
         yield fault(where, "other_part", part=name)
         return None
     return body
@@ -108,7 +108,7 @@ def withheld(case: Case) -> Iterator[ReportLine]:
     """
     in_force: dict[str, set[tuple[str, int, str]]] = {}
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def track_redaction(entry: Entry) -> Iterator[ReportLine]:
         """Update the redactions in force from one log entry: add a new one, yielding any faults in it, or drop one
         overturned on appeal.
         """
@@ -117,11 +117,11 @@ def withheld(case: Case) -> Iterator[ReportLine]:
         elif entry.kind == "redaction.appeal_decided" and shape.flag(entry.facts, "upheld"):
             in_force.pop(shape.text(entry.facts, "redaction"), None)  # restored on appeal
 
-    yield from check_each_entry(case, look, "redaction", "redaction.")
-    named = set().union(*in_force.values())
+    yield from check_each_entry(case, track_redaction, "redaction", "redaction.")
+    redacted = set().union(*in_force.values())
     for log in case.logs.values():
         for index, part, where in log.withheld:
-            if (log.id, index, part) not in named:
+            if (log.id, index, part) not in redacted:
                 yield fault(where, "part_gone", part=part)
             else:
                 yield report_unchecked(where, "part_redacted", part=part)

@@ -18,15 +18,15 @@ def corrections(case: Case) -> Iterator[ReportLine]:
     """
     for log in case.logs.values():
         for index, entry in sorted(log.entries.items()):
-            back = entry.supersedes
-            if back is None:
+            corrected_index = entry.supersedes
+            if corrected_index is None:
                 continue
-            if back >= index:
-                yield fault(entry.where, "points_ahead", index=back)
-            elif back not in log.subjects:
-                yield report_unchecked(entry.where, "corrected_missing", index=back)
-            elif _same(log.subjects[back][1]) != _same(entry.subject):
-                yield fault(entry.where, "other_subject", index=back)
+            if corrected_index >= index:
+                yield fault(entry.where, "points_ahead", index=corrected_index)
+            elif corrected_index not in log.subjects:
+                yield report_unchecked(entry.where, "corrected_missing", index=corrected_index)
+            elif _same(log.subjects[corrected_index][1]) != _same(entry.subject):
+                yield fault(entry.where, "other_subject", index=corrected_index)
             else:
                 yield Checked(1)
 

@@ -34,15 +34,15 @@ def draw(case: Case) -> Iterator[ReportLine]:
     by_population: dict[str, Known] = {}
     by_forum: dict[str, Known] = {}
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry of a forum's random participant selection (population, order, result or
         replacement), yielding report lines.
         """
         if entry.kind == "forum.population":
-            known = _known(entry)
-            by_population[shape.text(entry.facts, "population")] = known
-            by_forum[entry.code] = known
-            yield from _fair(entry, known)
+            state = _known(entry)
+            by_population[shape.text(entry.facts, "population")] = state
+            by_forum[entry.code] = state
+            yield from _fair(entry, state)
         elif entry.kind == "lot.drawn" and shape.text(entry.facts, "population") in by_population:
             by_population[shape.text(entry.facts, "population")].order = shape.texts(entry.facts, "order")
         elif entry.kind == "forum.drawn":
@@ -50,7 +50,7 @@ def draw(case: Case) -> Iterator[ReportLine]:
         elif entry.kind == "forum.replaced":
             yield from _replaced(entry, by_forum.get(entry.code))
 
-    def untold(entry: Entry) -> None:
+    def note_redacted(entry: Entry) -> None:
         """Forget a forum's selection state when its population or a replacement is redacted, so that later steps
         count as unchecked.
         """
@@ -58,73 +58,73 @@ def draw(case: Case) -> Iterator[ReportLine]:
             by_forum.pop(entry.code, None)  # the next invitee depends on all earlier ones
 
     kinds = ("forum.population", "forum.drawn", "forum.replaced", "lot.drawn")
-    yield from check_each_entry(case, look, *kinds, untold=untold)
+    yield from check_each_entry(case, check_entry, *kinds, untold=note_redacted)
 
 
 def _known(entry: Entry) -> Known:
     """Parse the strata, quotas and number of places from a `forum.population` entry. Raises `Malformed`."""
     facts = entry.facts
     dimensions = shape.texts(facts, "balanced_by")
-    if any(d not in draw_rules.DIMENSIONS for d in dimensions):
+    if any(dimension not in draw_rules.DIMENSIONS for dimension in dimensions):
         raise shape.Malformed("balanced_by")
     cells: dict[str, Cell] = {}
     for cell in shape.get_list(facts, "cells"):
-        categories = tuple(shape.text(cell, d) for d in dimensions)
+        categories = tuple(shape.text(cell, dimension) for dimension in dimensions)
         cells |= dict.fromkeys(shape.texts(cell, "codes"), categories)
     if not cells or len(cells) > MOST_CODES:
         raise shape.Malformed("cells")
     seats = shape.number(facts, "places", 1)
     limits = tuple(
         Quota(
-            shape.text(q, "balanced"),
-            shape.text(q, "category"),
-            shape.number(q, "at_least"),
-            shape.number(q, "at_most"),
+            shape.text(quota, "balanced"),
+            shape.text(quota, "category"),
+            shape.number(quota, "at_least"),
+            shape.number(quota, "at_most"),
         )
-        for q in shape.get_list(facts, "quotas")
+        for quota in shape.get_list(facts, "quotas")
     )
     return Known(cells, dimensions, limits, seats)
 
 
-def _fair(entry: Entry, known: Known) -> Iterator[ReportLine]:
+def _fair(entry: Entry, state: Known) -> Iterator[ReportLine]:
     """Check that a forum's strata match the population, quotas are proportional and no stratum is identifiably
     small.
     """
-    if hash_of(known.cells).hex() != shape.text(entry.facts, "population"):
+    if hash_of(state.cells).hex() != shape.text(entry.facts, "population"):
         yield fault(entry.where, "population")
-    if known.limits != draw_rules.quotas(known.cells, known.dimensions, known.seats):
+    if state.limits != draw_rules.quotas(state.cells, state.dimensions, state.seats):
         yield fault(entry.where, "quotas")
-    if draw_rules.merged(known.cells) != known.cells:
+    if draw_rules.merged(state.cells) != state.cells:
         yield fault(entry.where, "small_cells")
     yield Checked(1)
 
 
-def _drawn(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
+def _drawn(entry: Entry, state: Known | None) -> Iterator[ReportLine]:
     """Check a forum's published participants against a repeat of the selection."""
-    if known is None or set(known.order) != set(known.cells):
+    if state is None or set(state.order) != set(state.cells):
         yield report_unchecked(entry.where, "not_prepared")
         return
-    said = shape.texts(entry.facts, "drawn")
-    picked = draw_rules.pick(known.order, known.cells, known.dimensions, known.limits, known.seats)
-    if list(picked.chosen) != said:
+    published = shape.texts(entry.facts, "drawn")
+    picked = draw_rules.pick(state.order, state.cells, state.dimensions, state.limits, state.seats)
+    if list(picked.chosen) != published:
         yield fault(entry.where, "picked")
-    known.asked = said
+    state.asked = published
     yield Checked(1)
 
 
-def _replaced(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
+def _replaced(entry: Entry, state: Known | None) -> Iterator[ReportLine]:
     """Check that the person invited to replace a forum participant is the one the rules select."""
-    if known is None or not known.asked:
+    if state is None or not state.asked:
         yield report_unchecked(entry.where, "not_prepared")
         return
-    known.gone.add(shape.text(entry.facts, "gone"))
-    kept = [code for code in known.asked if code not in known.gone and code in known.cells]
-    right = draw_rules.replacement(
-        known.order, known.cells, known.dimensions, known.limits, kept, known.asked
+    state.gone.add(shape.text(entry.facts, "gone"))
+    remaining = [code for code in state.asked if code not in state.gone and code in state.cells]
+    expected = draw_rules.replacement(
+        state.order, state.cells, state.dimensions, state.limits, remaining, state.asked
     )
-    said: Any = shape.mapping(entry.facts).get("asked_next")
-    if said != right:
+    published: Any = shape.mapping(entry.facts).get("asked_next")
+    if published != expected:
         yield fault(entry.where, "picked")
-    if isinstance(said, str):
-        known.asked = [*known.asked, said]
+    if isinstance(published, str):
+        state.asked = [*state.asked, published]
     yield Checked(1)

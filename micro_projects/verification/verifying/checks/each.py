@@ -27,5 +27,5 @@ def check_each_entry(
             continue
         try:
             yield from look(entry)
-        except shape.Malformed as wrong:
-            yield fault(entry.where, "malformed", key=wrong.key[:64])
+        except shape.Malformed as error:
+            yield fault(entry.where, "malformed", key=error.key[:64])

@@ -19,18 +19,20 @@ OF_PACK = {"least_answers": "evaluation_least", "solved_from": "solved"}
 def evaluation(case: Case) -> Iterator[ReportLine]:
     """Check each evaluation's invitees against the drawn order and recompute its result."""
     orders: dict[str, list[str]] = {}
-    asked: dict[tuple[str, int], int] = {}
-    packs: dict[str, dict[str, int]] = {}
+    invited_counts: dict[tuple[str, int], int] = {}
+    rulesets: dict[str, dict[str, int]] = {}
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry for the check of resident evaluations (cycle rules, random draw, invitees
         or result), yielding report lines.
         """
         facts = entry.facts
         if entry.kind == "notice.C1":
-            pack = shape.mapping(facts, "pack")
-            told = {key: shape.number(pack, rule) for key, rule in OF_PACK.items() if rule in pack}
-            packs[shape.text(facts, "cycle")] = told
+            ruleset = shape.mapping(facts, "pack")
+            thresholds = {
+                key: shape.number(ruleset, rule) for key, rule in OF_PACK.items() if rule in ruleset
+            }
+            rulesets[shape.text(facts, "cycle")] = thresholds
             return
         if entry.kind == "lot.drawn":
             if shape.text(facts, "purpose") == rules.PURPOSE:
@@ -42,15 +44,15 @@ def evaluation(case: Case) -> Iterator[ReportLine]:
         number = shape.number(facts, "number", 1)
         if entry.kind == "evaluation.asked":
             drawn = shape.texts(facts, "drawn")
-            asked[entry.code, number] = len(drawn)
+            invited_counts[entry.code, number] = len(drawn)
             yield from _asked(entry, drawn, orders.get(shape.text(facts, "lot")))
         else:
             project = entry.code.rpartition("-E5")[0]
-            yield from _result(entry, asked.get((project, number)))
-            yield from _by_pack(entry, packs.get(project.rpartition("-")[0], {}))
+            yield from _result(entry, invited_counts.get((project, number)))
+            yield from _by_pack(entry, rulesets.get(project.rpartition("-")[0], {}))
         yield Checked(1)
 
-    yield from check_each_entry(case, look, "lot.drawn", "evaluation.asked", "notice.C1", "notice.E5")
+    yield from check_each_entry(case, check_entry, "lot.drawn", "evaluation.asked", "notice.C1", "notice.E5")
 
 
 def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[ReportLine]:
@@ -60,32 +62,32 @@ def _asked(entry: Entry, drawn: list[str], order: list[str] | None) -> Iterator[
     if order is None:
         yield report_unchecked(entry.where, "not_prepared")
         return
-    gone = set(shape.texts(entry.facts, "gone"))
-    first = order[: len(drawn) + len(gone)]
-    if [code for code in first if code not in gone] != drawn or not gone <= set(first):
+    skipped = set(shape.texts(entry.facts, "gone"))
+    first = order[: len(drawn) + len(skipped)]
+    if [code for code in first if code not in skipped] != drawn or not skipped <= set(first):
         yield fault(entry.where, "not_the_first")
 
 
-def _result(entry: Entry, asked: int | None) -> Iterator[ReportLine]:
+def _result(entry: Entry, invited_count: int | None) -> Iterator[ReportLine]:
     """Yield verifier faults in a published project evaluation's number invited, suppression of small samples,
     verdict and confidence interval.
     """
     facts = entry.facts
-    said = shape.number(facts, "asked")
-    if asked is None:
+    published = shape.number(facts, "asked")
+    if invited_count is None:
         yield report_unchecked(entry.where, "not_prepared")
-    elif asked != said:
-        yield fault(entry.where, "asked_others", said=said, asked=asked)
-    least, share = shape.number(facts, "least_answers"), shape.number(facts, "solved_from")
+    elif invited_count != published:
+        yield fault(entry.where, "asked_others", said=published, asked=invited_count)
+    min_answers, share = shape.number(facts, "least_answers"), shape.number(facts, "solved_from")
     tally = _tally(facts)
-    solved = rules.solved(tally, share, least)
+    solved = rules.solved(tally, share, min_answers)
     hidden = "yes" not in shape.mapping(facts)
-    own = shape.mapping(facts, "not_drawn")
-    few_own = rules.solved(_tally(own), share, least) is None
-    if hidden != (solved is None) or ("yes" in own) == few_own:
-        yield fault(entry.where, "few_shown", least=least)
+    not_drawn = shape.mapping(facts, "not_drawn")
+    too_few_not_drawn = rules.solved(_tally(not_drawn), share, min_answers) is None
+    if hidden != (solved is None) or ("yes" in not_drawn) == too_few_not_drawn:
+        yield fault(entry.where, "few_shown", least=min_answers)
     good = solved is True and not hidden and shape.number(facts, "open_findings") == 0
-    if tally.answers > said or tally.yes > tally.answers or shape.flag(facts, "good") != good:
+    if tally.answers > published or tally.yes > tally.answers or shape.flag(facts, "good") != good:
         yield fault(entry.where, "judged")
     if not hidden and tally.answers:
         low, high = rules.interval(min(tally.yes, tally.answers), tally.answers)
@@ -93,15 +95,15 @@ def _result(entry: Entry, asked: int | None) -> Iterator[ReportLine]:
             yield fault(entry.where, "other_interval", low=low, high=high)
 
 
-def _by_pack(entry: Entry, pack: dict[str, int]) -> Iterator[ReportLine]:
+def _by_pack(entry: Entry, ruleset: dict[str, int]) -> Iterator[ReportLine]:
     """Check that an evaluation used the thresholds in its cycle's rules, which are fixed once published."""
-    for key, right in pack.items():
-        if (said := shape.number(entry.facts, key)) != right:
-            yield fault(entry.where, "other_rule", what=key, said=said, right=right)
+    for key, expected in ruleset.items():
+        if (published := shape.number(entry.facts, key)) != expected:
+            yield fault(entry.where, "other_rule", what=key, said=published, right=expected)
 
 
 def _tally(facts: Any) -> Tally:
     """Return an evaluation's answer counts from its facts, with 0 for those not published."""
-    there = shape.mapping(facts)
-    yes, marks = (shape.number(facts, key) if key in there else 0 for key in ("yes", "marks"))
+    fields = shape.mapping(facts)
+    yes, marks = (shape.number(facts, key) if key in fields else 0 for key in ("yes", "marks"))
     return Tally(shape.number(facts, "answers"), yes, marks)

@@ -30,51 +30,51 @@ _FOLLOWS_KEYS = "micro_projects/verification/verifying/handovers.py"
 
 def files(case: Case, progress: Progress) -> Iterator[ReportLine]:
     """Compare each bundle file with the manifest, and store the manifest on `case` for later checks."""
-    found = case.record.files
-    if found is None:
+    bundle_files = case.record.files
+    if bundle_files is None:
         yield report_unchecked(case.record.name, "no_file_list")
         return
-    named = yield from _manifest(case, found)
-    for path in progress.over("files", sorted(found.sizes)):
+    hashes = yield from _manifest(case, bundle_files)
+    for path in progress.over("files", sorted(bundle_files.sizes)):
         if path == MANIFEST:
             continue
-        if path not in named:
+        if path not in hashes:
             yield fault(path, "file_more")
             continue
         try:
-            digest = sha256(found.read(path)).hexdigest()
+            digest = sha256(bundle_files.read(path)).hexdigest()
         except Broken as broken:
             yield broken.fault
             continue
-        if digest != named[path]:
+        if digest != hashes[path]:
             yield fault(path, "file_hash")
         yield Checked(1)
-    for path in sorted(named.keys() - found.sizes.keys()):
+    for path in sorted(hashes.keys() - bundle_files.sizes.keys()):
         yield fault(path, "missing")
 
 
-def _manifest(case: Case, found: Files) -> Generator[ReportLine, None, dict[str, Any]]:
+def _manifest(case: Case, bundle_files: Files) -> Generator[ReportLine, None, dict[str, Any]]:
     """Validate and store the bundle manifest; return its hashes by path. Raises `Unreadable` if it is unusable."""
     try:
-        raw = found.read(MANIFEST, MOST_MANIFEST)
-        told = shape.mapping(shape.load(raw))
-        named = shape.mapping(told, "files")
-        shape.mapping(told, "logs")
-        shape.text(told, "of")
-        version = shape.number(told, "v")
+        raw = bundle_files.read(MANIFEST, MOST_MANIFEST)
+        manifest = shape.mapping(shape.load(raw))
+        hashes = shape.mapping(manifest, "files")
+        shape.mapping(manifest, "logs")
+        shape.text(manifest, "of")
+        version = shape.number(manifest, "v")
     except Broken as broken:
         raise Unreadable(MANIFEST, broken.fault.code, **broken.fault.facts) from None
-    except shape.Malformed as wrong:
-        raise Unreadable(MANIFEST, "malformed", key=wrong.key) from None
+    except shape.Malformed as error:
+        raise Unreadable(MANIFEST, "malformed", key=error.key) from None
     if version != 1:
         raise Unreadable(MANIFEST, "version", version=version)
-    if told.keys() != _KEYS or not _is_canonical(raw):
+    if manifest.keys() != _KEYS or not _is_canonical(raw):
         yield fault(MANIFEST, "not_canonical")
-    for path, digest in named.items():
+    for path, digest in hashes.items():
         if not isinstance(digest, str):
             yield fault(path, "malformed", key="files")
-    case.manifest = told
-    return named
+    case.manifest = manifest
+    return hashes
 
 
 def _is_canonical(raw: bytes) -> bool:
@@ -90,19 +90,21 @@ def complete(case: Case) -> Iterator[ReportLine]:
     """Yield a verifier fault for each inclusion or key rotation proof that an evidence bundle's entries need but it
     lacks, since anyone can rewrite the manifest.
     """
-    found = case.record.files
-    if found is None:
+    bundle_files = case.record.files
+    if bundle_files is None:
         return
-    there = found.sizes.keys() | case.doubted
+    present_paths = bundle_files.sizes.keys() | case.doubted
     for log in case.logs.values():
-        signed = [index for index in log.subjects if log.head and index < log.head.size]
-        proofs = (case.record.where(log.id, f"proofs/{index}.json") for index in signed)
-        yield from (fault(path, "missing") for path in proofs if path not in there)
+        signed_indexes = [index for index in log.subjects if log.head and index < log.head.size]
+        proofs = (case.record.where(log.id, f"proofs/{index}.json") for index in signed_indexes)
+        yield from (fault(path, "missing") for path in proofs if path not in present_paths)
         path = case.record.where(log.id, "handovers.json")
-        if path not in there and any(log.subjects[index][0] == "log.key_added" for index in signed):
+        if path not in present_paths and any(
+            log.subjects[index][0] == "log.key_added" for index in signed_indexes
+        ):
             yield (
                 fault(path, "missing")
-                if f"verifier/{_FOLLOWS_KEYS}" in there
+                if f"verifier/{_FOLLOWS_KEYS}" in present_paths
                 else report_unchecked(path, "left_out")
             )
 
@@ -113,29 +115,31 @@ def agreed(case: Case) -> Iterator[ReportLine]:
     """
     if case.manifest is None:
         return
-    told: dict[str, Any] = case.manifest["logs"]
+    manifest_logs: dict[str, Any] = case.manifest["logs"]
     for log in case.logs.values():
-        said = told.get(log.id)
-        right = {"size": log.head.size, "root": log.head.root.hex()} if log.head else None
-        if said != right:
+        stated = manifest_logs.get(log.id)
+        expected = {"size": log.head.size, "root": log.head.root.hex()} if log.head else None
+        if stated != expected:
             yield fault(MANIFEST, "manifest_log", log=log.id)
-    for name in sorted(told.keys() - case.logs.keys()):
+    for name in sorted(manifest_logs.keys() - case.logs.keys()):
         yield fault(MANIFEST, "manifest_log", log=name)
-    of = case.manifest["of"]
-    code = of.replace("/", "-")
-    named = (subject.partition(":")[2] for log in case.logs.values() for _, subject in log.subjects.values())
-    if any(one == code or one.startswith(f"{code}-") for one in named):
+    scope = case.manifest["of"]
+    code = scope.replace("/", "-")
+    subject_codes = (
+        subject.partition(":")[2] for log in case.logs.values() for _, subject in log.subjects.values()
+    )
+    if any(subject_code == code or subject_code.startswith(f"{code}-") for subject_code in subject_codes):
         return
     cycle = code.rpartition("-")[0]
     notices = [entry for entry in case.of("notice.") if entry.subject.startswith(f"cycle:{cycle}-")]
-    if "/" in of or not notices or _is_of_another(case):
-        yield fault(MANIFEST, "manifest_of", of=of)
+    if "/" in scope or not notices or _is_of_another(case):
+        yield fault(MANIFEST, "manifest_of", of=scope)
     elif not any(json.dumps(code) in json.dumps(entry.facts) for entry in notices):
-        listed = any(
+        has_list_notice = any(
             entry.kind == "notice.D1" and entry.code == f"{cycle}-D1" and entry.facts for entry in notices
         )
-        yield (fault if listed else report_unchecked)(
-            MANIFEST, "manifest_of", of=of
+        yield (fault if has_list_notice else report_unchecked)(
+            MANIFEST, "manifest_of", of=scope
         )  # D1 lists every proposal
 
 

@@ -70,9 +70,9 @@ class _Known:
         """Record, for the verifier, an objection's new `state` from the log entry `step`, and whether it now blocks
         its notice from taking effect.
         """
-        before = self.objections.get(objection)
-        if before is not None:
-            self.holding.get(before, {}).pop(objection, None)
+        previous = self.objections.get(objection)
+        if previous is not None:
+            self.holding.get(previous, {}).pop(objection, None)
         self.objections[objection] = (notice, against)
         if state in HOLDING:
             self.holding.setdefault((notice, against), {})[objection] = step
@@ -84,19 +84,19 @@ def gate(case: Case) -> Iterator[ReportLine]:
 
     Needs `case.periods`, which the period check fills.
     """
-    known = _Known({str(one.facts.get("objection")): one for one in case.of("objection.") if one.facts})
+    tracker = _Known({str(step.facts.get("objection")): step for step in case.of("objection.") if step.facts})
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Track one notice or objection log entry and, if it releases a notice's hold, return the report lines
         verifying that.
         """
-        return _look(case, entry, known)
+        return _look(case, entry, tracker)
 
-    yield from check_each_entry(case, look, "notice.", "objection.", untold=known.miss)
+    yield from check_each_entry(case, check_entry, "notice.", "objection.", untold=tracker.miss)
 
 
-def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
-    """Update the verifier's state `known` from one notice or objection log entry and, if it releases a notice's
+def _look(case: Case, entry: Entry, tracker: _Known) -> Iterator[ReportLine]:
+    """Update the verifier's state `tracker` from one notice or objection log entry and, if it releases a notice's
     hold, yield the report lines verifying that.
     """
     facts = shape.mapping(entry.facts)
@@ -104,70 +104,74 @@ def _look(case: Case, entry: Entry, known: _Known) -> Iterator[ReportLine]:
     if entry.kind.startswith("objection."):
         if "objection" in facts and "state" in facts:
             state, against = shape.text(facts, "state"), shape.text(facts, "against")
-            known.hear(shape.text(facts, "objection"), code, against, state, entry)
+            tracker.hear(shape.text(facts, "objection"), code, against, state, entry)
     elif entry.kind == "notice.letter_box":
-        known.boxes.add(code)
+        tracker.boxes.add(code)
     elif entry.kind == "notice.extended":
-        known.boxes.discard(code)  # the box must be checked again after the new last day
-        known.longer.discard(code)
+        tracker.boxes.discard(code)  # the box must be checked again after the new last day
+        tracker.longer.discard(code)
     elif entry.kind == "notice.released":
-        yield from _released(case, entry, code, known)
+        yield from _released(case, entry, code, tracker)
 
 
-def _released(case: Case, entry: Entry, code: str, known: _Known) -> Iterator[ReportLine]:
+def _released(case: Case, entry: Entry, code: str, tracker: _Known) -> Iterator[ReportLine]:
     """Yield the verifier's report lines for a log entry that released the hold of notice `code`: its timing, letter
     box claim and open objections.
     """
-    subject, box = shape.text(entry.facts, "subject"), shape.flag(entry.facts, "letter_box")
+    subject, letter_box_checked = shape.text(entry.facts, "subject"), shape.flag(entry.facts, "letter_box")
     at, gate_at = shape.instant(entry.facts, "released_at"), shape.instant(entry.facts, "gate_at")
     if at < gate_at or entry.issued_at < gate_at:
         yield fault(entry.where, "gate_early", notice=code[:64], gate=gate_at.isoformat())
-    if box and code not in known.boxes:
+    if letter_box_checked and code not in tracker.boxes:
         yield fault(entry.where, "letter_box", notice=code[:64])
     notice = in_force(case.periods.get(code, []), case.place(entry))
-    right = (notice.confirmed if box else notice.unconfirmed) if notice else None
-    longer = code in known.longer
-    if right is None:
+    expected = (notice.confirmed if letter_box_checked else notice.unconfirmed) if notice else None
+    has_redacted_extension = code in tracker.longer
+    if expected is None:
         yield report_unchecked(entry.where, "gate_unknown", notice=code[:64])
-    elif gate_at <= right if longer else gate_at != right:
-        due = f"> {right.isoformat()}" if longer else right.isoformat()
+    elif gate_at <= expected if has_redacted_extension else gate_at != expected:
+        due = f"> {expected.isoformat()}" if has_redacted_extension else expected.isoformat()
         yield fault(entry.where, "time_wrong", what="gate_at", said=gate_at.isoformat(), right=due)
     for against in (PROCEDURE, subject, subject.partition(":")[2]):
-        for objection in _still_open(case, known, known.holding.get((code, against), {})):
+        for objection in _still_open(case, tracker, tracker.holding.get((code, against), {})):
             yield fault(entry.where, "held", objection=objection[:64], notice=code[:64])
-    about = (subject.partition(":")[2], code.rpartition("-")[0])
-    unsure = longer or any(one in known.untold for one in about)
-    yield report_unchecked(entry.where, "rests_withheld") if unsure else Checked(1)
+    subject_codes = (subject.partition(":")[2], code.rpartition("-")[0])
+    is_uncertain = has_redacted_extension or any(
+        subject_code in tracker.untold for subject_code in subject_codes
+    )
+    yield report_unchecked(entry.where, "rests_withheld") if is_uncertain else Checked(1)
 
 
-def _still_open(case: Case, known: _Known, holding: dict[str, Entry]) -> list[str]:
+def _still_open(case: Case, tracker: _Known, holding: dict[str, Entry]) -> list[str]:
     """Return the codes of up to ten objections in `holding` that were certainly open when a notice took effect.
 
     Those that a redacted log entry could have closed are removed from `holding`.
     """
-    still: list[str] = []
-    over: list[str] = []
+    open_codes: list[str] = []
+    closed_codes: list[str] = []
     for objection, last in holding.items():
-        goes_on = known.last[objection] is not last
-        ends = not goes_on and known.end(_ending(case, last, known.untold.get(last.code, [])), set())
-        (over if ends else still).append(objection)
-        if len(still) == MOST_NAMED:
+        has_later_entry = tracker.last[objection] is not last
+        may_be_closed = not has_later_entry and tracker.end(
+            _ending(case, last, tracker.untold.get(last.code, [])), set()
+        )
+        (closed_codes if may_be_closed else open_codes).append(objection)
+        if len(open_codes) == MOST_NAMED:
             break
-    for objection in over:
+    for objection in closed_codes:
         del holding[objection]
-    return still
+    return open_codes
 
 
-def _ending(case: Case, last: Entry, untold: list[Entry]) -> list[Place]:
-    """Return the positions of the redacted log entries in `untold` that could have closed an objection after its
+def _ending(case: Case, last: Entry, redacted: list[Entry]) -> list[Place]:
+    """Return the positions of the redacted log entries in `redacted` that could have closed an objection after its
     last readable entry, `last`.
     """
     facts = shape.mapping(last.facts)
     level = shape.number(facts, "level") if "level" in facts else LAST_LEVEL
-    found = []
-    for one in untold if facts["state"] != "upheld" else ():
-        if case.place(one) > case.place(last):
-            level += one.kind == "objection.appealed"
-            if one.kind in (ENDING if level >= LAST_LEVEL else ENDING[:-1]):
-                found.append(case.place(one))
-    return found
+    positions = []
+    for step in redacted if facts["state"] != "upheld" else ():
+        if case.place(step) > case.place(last):
+            level += step.kind == "objection.appealed"
+            if step.kind in (ENDING if level >= LAST_LEVEL else ENDING[:-1]):
+                positions.append(case.place(step))
+    return positions

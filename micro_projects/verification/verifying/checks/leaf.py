@@ -23,9 +23,9 @@ def entry_of(
     log: Log, index: int, where: str, told: dict[str, Any]
 ) -> Generator[ReportLine, None, Entry | None]:
     """Check the entry in the JSON form `told` against the leaf at `index`; return it, or None after a fault."""
-    said = told.get("index")
-    if told.get("log") != log.id or said != index or isinstance(said, bool):
-        yield fault(where, "elsewhere", log=str(told.get("log"))[:64], index=str(said)[:20])
+    stated_index = told.get("index")
+    if told.get("log") != log.id or stated_index != index or isinstance(stated_index, bool):
+        yield fault(where, "elsewhere", log=str(told.get("log"))[:64], index=str(stated_index)[:20])
         return None
     if log.head is not None and index >= log.size:
         yield fault(where, "beyond", size=log.head.size)
@@ -39,11 +39,11 @@ def entry_of(
     if log.tree is not None and merkle.leaf_hash(raw) != log.tree.leaf(index):
         yield fault(where, "other_leaf", index=index)
         return None
-    made = _entry(log.id, index, where, value)
-    if isinstance(made, Fault):
-        yield made
+    parsed = _entry(log.id, index, where, value)
+    if isinstance(parsed, Fault):
+        yield parsed
         return None
-    entry, content = made
+    entry, content = parsed
     log.contents[index] = content
     log.subjects[index] = (entry.kind, entry.subject)
     if log.tree is not None:
@@ -54,22 +54,22 @@ def entry_of(
 def _entry(log: str, index: int, where: str, value: object) -> tuple[Entry, bytes] | Fault:
     """Validate an entry's parsed JSON; return the `Entry` and its content hash, or a fault."""
     try:
-        said = shape.mapping(value)
-        if said.keys() != KEYS:
-            return fault(where, "entry_keys", keys=" ".join(sorted(said.keys() ^ KEYS))[:100])
-        if shape.number(said, "v") != 1:
+        fields = shape.mapping(value)
+        if fields.keys() != KEYS:
+            return fault(where, "entry_keys", keys=" ".join(sorted(fields.keys() ^ KEYS))[:100])
+        if shape.number(fields, "v") != 1:
             raise shape.Malformed("v")
-        content = shape.text(said, "content")
-        for key, form in (("content", _CONTENT), ("kind", _CODE), ("place", _CODE)):
-            if not form.fullmatch(shape.text(said, key)):
+        content = shape.text(fields, "content")
+        for key, pattern in (("content", _CONTENT), ("kind", _CODE), ("place", _CODE)):
+            if not pattern.fullmatch(shape.text(fields, key)):
                 raise shape.Malformed(key)
-        for key, form in (("reason_code", _CODE), ("subject", _SUBJECT)):
-            if said[key] is not None and not form.fullmatch(shape.text(said, key)):
+        for key, pattern in (("reason_code", _CODE), ("subject", _SUBJECT)):
+            if fields[key] is not None and not pattern.fullmatch(shape.text(fields, key)):
                 raise shape.Malformed(key)
-        supersedes = None if said["supersedes"] is None else shape.number(said, "supersedes")
-        issued = shape.instant(said, "issued_at")
-    except shape.Malformed as wrong:
-        return fault(where, "malformed", key=wrong.key)
-    subject = said["subject"] or ""
-    entry = Entry(log, index, where, said["kind"], said["place"], subject, issued, supersedes)
+        supersedes = None if fields["supersedes"] is None else shape.number(fields, "supersedes")
+        issued_at = shape.instant(fields, "issued_at")
+    except shape.Malformed as error:
+        return fault(where, "malformed", key=error.key)
+    subject = fields["subject"] or ""
+    entry = Entry(log, index, where, fields["kind"], fields["place"], subject, issued_at, supersedes)
     return entry, bytes.fromhex(content[7:])

@@ -29,235 +29,248 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 def ledger(case: Case) -> Iterator[ReportLine]:
     """Recompute each cycle's ledger and check its statements, carry-overs, reversals and final accounts."""
-    found: dict[str, Ledger] = {}
-    yield from ledgers(case, found)
-    unseen = Unseen(case)
-    for cycle in sorted(found):
-        yield from _monthly(case, found[cycle], unseen)
-        yield from _cycle(case, found[cycle])
-    yield from _carried(case, found, unseen)
-    yield from check_batches(case, found, unseen)
-    taken: set[tuple[str, int]] = set()
-    yield from check_each_entry(case, lambda entry: _struck(entry, found, taken), "money.strike")
+    books_by_cycle: dict[str, Ledger] = {}
+    yield from ledgers(case, books_by_cycle)
+    redacted_postings = Unseen(case)
+    for cycle in sorted(books_by_cycle):
+        yield from _monthly(case, books_by_cycle[cycle], redacted_postings)
+        yield from _cycle(case, books_by_cycle[cycle])
+    yield from _carried(case, books_by_cycle, redacted_postings)
+    yield from check_batches(case, books_by_cycle, redacted_postings)
+    reversed_postings: set[tuple[str, int]] = set()
+    yield from check_each_entry(
+        case, lambda entry: _struck(entry, books_by_cycle, reversed_postings), "money.strike"
+    )
 
-    of_project: dict[str, list[tuple[Posting, Place]]] = defaultdict(list)
-    for book in found.values():
+    postings_by_project: dict[str, list[tuple[Posting, Place]]] = defaultdict(list)
+    for book in books_by_cycle.values():
         for number in sorted(book.postings):
-            one = book.postings[number]
-            of_project[one.subject].append((one, case.place(book.where[number])))
+            posting = book.postings[number]
+            postings_by_project[posting.subject].append((posting, case.place(book.where[number])))
 
-    def final(entry: Entry) -> Iterator[ReportLine]:
+    def check_final_account(entry: Entry) -> Iterator[ReportLine]:
         """Return the verifier's report lines from comparing a project's published final account with its cycle's
         ledger.
         """
-        books = [book for book in found.values() if entry.code.startswith(f"{book.cycle}-")]
+        books = [book for book in books_by_cycle.values() if entry.code.startswith(f"{book.cycle}-")]
         numbered = books[0].monthly | books[0].postings if books else {}
-        return _final(entry, case.place(entry), of_project, unseen, numbered)
+        return _final(entry, case.place(entry), postings_by_project, redacted_postings, numbered)
 
-    yield from check_each_entry(case, final, "notice.E4")
+    yield from check_each_entry(case, check_final_account, "notice.E4")
 
 
 def _cycle(case: Case, book: Ledger) -> Iterator[ReportLine]:
     """Replay a cycle's published ledger postings and yield the verifier's report lines on its monthly and annual
     statements, or on missing postings.
     """
-    known = book.monthly | book.postings
-    count = max(known, default=0)
-    untold = [one for one in case.untold(*POSTING) if f"{one.code}-".startswith(f"{book.cycle}-")]
-    if len(known) < count:
-        yield from _skipped(case, book, sorted(known), untold)
-        yield report_unchecked(book.cycle[:64], "postings_missing", count=count - len(known), total=count)
+    postings = book.monthly | book.postings
+    count = max(postings, default=0)
+    redacted = [entry for entry in case.untold(*POSTING) if f"{entry.code}-".startswith(f"{book.cycle}-")]
+    if len(postings) < count:
+        yield from _skipped(case, book, sorted(postings), redacted)
+        yield report_unchecked(book.cycle[:64], "postings_missing", count=count - len(postings), total=count)
         return
     balances: Counter[tuple[str, str]] = Counter()
     sums: Counter[str] = Counter()
-    after: dict[int, Counter[str]] = {0: Counter()}
-    wanted = {last for _, last in book.months}
+    sums_after: dict[int, Counter[str]] = {0: Counter()}
+    month_end_numbers = {last for _, last in book.months}
     for number in range(1, count + 1):
-        one = known[number]
-        yield from _post(book, one, balances, sums)
-        if number in wanted:
-            after[number] = sums.copy()
+        posting = postings[number]
+        yield from _post(book, posting, balances, sums)
+        if number in month_end_numbers:
+            sums_after[number] = sums.copy()
     for month, last in book.months:
-        if _untold_since(case, book, last, month, untold):
+        if _untold_since(case, book, last, month, redacted):
             yield report_unchecked(month.where, "rests_withheld")
         else:
-            yield from _balances(month, after[last])
+            yield from _balances(month, sums_after[last])
     for year, last in book.years:
-        if _untold_since(case, book, last, year, untold):
+        if _untold_since(case, book, last, year, redacted):
             yield report_unchecked(year.where, "rests_withheld")
         else:
-            yield from _year(year, [known[number] for number in range(1, last + 1)])
+            yield from _year(year, [postings[number] for number in range(1, last + 1)])
 
 
-def _skipped(case: Case, book: Ledger, numbers: list[int], untold: list[Entry]) -> Iterator[ReportLine]:
+def _skipped(case: Case, book: Ledger, numbers: list[int], redacted: list[Entry]) -> Iterator[ReportLine]:
     """If all entries are available, report gaps in posting numbers that no redacted entry could explain."""
     if not _every_entry(case):
         return
-    told, withheld = sorted(book.where), sorted(map(case.place, untold))
-    for before, number in pairwise([0, *numbers]):
-        at = bisect_left(told, number)
+    published, withheld = sorted(book.where), sorted(map(case.place, redacted))
+    for previous, number in pairwise([0, *numbers]):
+        index = bisect_left(published, number)
         # no gap, or known only from a monthly statement (see `_monthly`)
-        if number == before + 1 or at == len(told):
+        if number == previous + 1 or index == len(published):
             continue
-        since = case.place(book.where[told[at - 1]]) if at else (0, -1)
-        after = book.where[told[at]]
-        if bisect_left(withheld, since) == bisect_left(withheld, case.place(after)):
-            yield fault(after.where, "posting_gap", number=before + 1)
+        since = case.place(book.where[published[index - 1]]) if index else (0, -1)
+        next_entry = book.where[published[index]]
+        if bisect_left(withheld, since) == bisect_left(withheld, case.place(next_entry)):
+            yield fault(next_entry.where, "posting_gap", number=previous + 1)
 
 
 def _every_entry(case: Case) -> bool:
     """Return whether the source has every entry of every log, including predecessor logs."""
-    for begun in case.of("log.begun"):
+    for first_entry in case.of("log.begun"):
         try:
-            before = case.logs.get(shape.text(begun.facts, "predecessor"))
-            if before is None or before.size < shape.number(begun.facts, "held_size"):
+            predecessor = case.logs.get(shape.text(first_entry.facts, "predecessor"))
+            if predecessor is None or predecessor.size < shape.number(first_entry.facts, "held_size"):
                 return False
         except shape.Malformed:
             return False
     return all(log.whole for log in case.logs.values())
 
 
-def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, untold: list[Entry]) -> bool:
-    """Return whether a redacted money entry in `untold` lies between ledger posting number `last` and a financial
+def _untold_since(case: Case, book: Ledger, last: int, statement: Entry, redacted: list[Entry]) -> bool:
+    """Return whether a redacted money entry in `redacted` lies between ledger posting number `last` and a financial
     statement, so that its totals cannot be verified.
 
     Entries that a monthly statement repeats do not count.
     """
     since, until = case.place(book.where[last]) if last in book.where else (0, -1), case.place(statement)
     return any(
-        since < case.place(one) < until
-        and not any(case.place(month) <= until and _repeats(month, one) for month, _ in book.months)
-        for one in untold
+        since < case.place(entry) < until
+        and not any(case.place(month) <= until and _repeats(month, entry) for month, _ in book.months)
+        for entry in redacted
     )
 
 
-def _repeats(month: Entry, act: Entry) -> bool:
-    """Return whether the entry `act` falls in the period covered by a monthly statement."""
+def _repeats(month: Entry, entry: Entry) -> bool:
+    """Return whether the entry `entry` falls in the period covered by a monthly statement."""
     try:
-        return shape.instant(month.facts, "since") <= act.issued_at < shape.instant(month.facts, "until")
+        return shape.instant(month.facts, "since") <= entry.issued_at < shape.instant(month.facts, "until")
     except shape.Malformed:
         return False
 
 
 def _post(
-    book: Ledger, one: Posting, balances: Counter[tuple[str, str]], sums: Counter[str]
+    book: Ledger, posting: Posting, balances: Counter[tuple[str, str]], sums: Counter[str]
 ) -> Iterator[ReportLine]:
     """Apply a posting to the running balances, reporting a forbidden flow or an overdrawn account."""
-    where = book.where[one.number].where if one.number in book.where else book.cycle[:64]
-    if (one.act, one.gives, one.receives) not in FLOWS:
-        yield fault(where, "flow", number=one.number, act=one.act[:40])
-    if not {one.gives, one.receives} <= ACCOUNTS.keys():
+    where = book.where[posting.number].where if posting.number in book.where else book.cycle[:64]
+    if (posting.act, posting.gives, posting.receives) not in FLOWS:
+        yield fault(where, "flow", number=posting.number, act=posting.act[:40])
+    if not {posting.gives, posting.receives} <= ACCOUNTS.keys():
         return  # unknown account
     gives, receives = (
-        (kind, one.subject if kind in OF_PROJECT else "") for kind in (one.gives, one.receives)
+        (kind, posting.subject if kind in OF_PROJECT else "") for kind in (posting.gives, posting.receives)
     )
-    balances[gives] -= one.fen
-    balances[receives] += one.fen
-    sums[one.gives] -= one.fen
-    sums[one.receives] += one.fen
-    if balances[gives] < 0 and one.gives not in SOURCES:
-        yield fault(where, "below_zero", number=one.number, account=one.gives[:40], fen=balances[gives])
+    balances[gives] -= posting.fen
+    balances[receives] += posting.fen
+    sums[posting.gives] -= posting.fen
+    sums[posting.receives] += posting.fen
+    if balances[gives] < 0 and posting.gives not in SOURCES:
+        yield fault(
+            where, "below_zero", number=posting.number, account=posting.gives[:40], fen=balances[gives]
+        )
     yield Checked(1)
 
 
-def _monthly(case: Case, book: Ledger, unseen: Unseen) -> Iterator[ReportLine]:
+def _monthly(case: Case, book: Ledger, redacted_postings: Unseen) -> Iterator[ReportLine]:
     """Check that the postings in monthly statements match those published individually."""
-    for number, one in sorted(book.monthly.items()):
-        first = book.postings.get(number)
-        if first is not None and first != one:
+    for number, posting in sorted(book.monthly.items()):
+        original = book.postings.get(number)
+        if original is not None and original != posting:
             yield fault(book.where[number].where, "posting_other", number=number)
-        elif first is None and _all_told(case, book, one, unseen):
+        elif original is None and _all_told(case, book, posting, redacted_postings):
             yield fault(book.months[0][0].where, "posting_unsaid", number=number)
 
 
-def _all_told(case: Case, book: Ledger, one: Posting, unseen: Unseen) -> bool:
+def _all_told(case: Case, book: Ledger, posting: Posting, redacted_postings: Unseen) -> bool:
     """Return whether a posting listed only in a monthly statement was certainly never published on its own: the log
     is complete and no redacted entry could hold it.
     """
-    untold = unseen.before(one.subject, case.place(book.months[-1][0]))
-    return case.logs[book.months[0][0].log].whole and one.act not in untold
+    redacted = redacted_postings.before(posting.subject, case.place(book.months[-1][0]))
+    return case.logs[book.months[0][0].log].whole and posting.act not in redacted
 
 
-def _balances(month: Entry, right: Counter[str]) -> Iterator[ReportLine]:
-    """Check a monthly statement's balances against the recomputed ones in `right`."""
+def _balances(month: Entry, expected: Counter[str]) -> Iterator[ReportLine]:
+    """Check a monthly statement's balances against the recomputed ones in `expected`."""
     try:
-        said = shape.mapping(month.facts, "balances")
-    except shape.Malformed as wrong:
-        yield fault(month.where, "malformed", key=wrong.key)
+        published = shape.mapping(month.facts, "balances")
+    except shape.Malformed as error:
+        yield fault(month.where, "malformed", key=error.key)
         return
-    for kind in sorted(said.keys() | {kind for kind, fen in right.items() if fen}):
-        if said.get(kind, 0) != right[kind]:
+    for kind in sorted(published.keys() | {kind for kind, fen in expected.items() if fen}):
+        if published.get(kind, 0) != expected[kind]:
             yield fault(
-                month.where, "sum_other", what=kind[:40], said=str(said.get(kind, 0))[:40], right=right[kind]
+                month.where,
+                "sum_other",
+                what=kind[:40],
+                said=str(published.get(kind, 0))[:40],
+                right=expected[kind],
             )
     yield Checked(1)
 
 
 def _year(year: Entry, postings: list[Posting]) -> Iterator[ReportLine]:
     """Check an annual statement against the totals of its postings."""
-    known = [one for one in postings if {one.gives, one.receives} <= ACCOUNTS.keys()]
-    right = add_up(Moved(one.subject, one.act, one.gives, one.receives, one.fen) for one in known).told()
+    valid_postings = [posting for posting in postings if {posting.gives, posting.receives} <= ACCOUNTS.keys()]
+    expected = add_up(
+        Moved(posting.subject, posting.act, posting.gives, posting.receives, posting.fen)
+        for posting in valid_postings
+    ).told()
     assert year.facts is not None
-    for part, sums in right.items():
+    for part, sums in expected.items():
         if _in_order(year.facts.get(part)) != _in_order(sums):
             yield fault(year.where, "year_other", part=part)
     yield Checked(1)
 
 
-def _in_order(said: Any) -> Any:
+def _in_order(value: Any) -> Any:
     """Return a list in a canonical order for comparison; other values are returned unchanged."""
-    return sorted(canonical.dump(line) for line in said) if isinstance(said, list) else said
+    return sorted(canonical.dump(line) for line in value) if isinstance(value, list) else value
 
 
-def _carried(case: Case, found: dict[str, Ledger], unseen: Unseen) -> Iterator[ReportLine]:
+def _carried(case: Case, books: dict[str, Ledger], redacted_postings: Unseen) -> Iterator[ReportLine]:
     """Check that each amount brought forward equals what the earlier cycle carried over, and appears only once."""
-    seen: set[str] = set()
-    for cycle in sorted(found):
-        for entry, before, fen in found[cycle].brought:
-            if before in seen:
-                yield fault(entry.where, "carried_twice", cycle=before[:64])
-            seen.add(before)
-            book = found.get(before)
-            untold = "carry" in unseen.before(f"cycle:{before}", case.place(entry))
-            if book is None or untold or len(book.postings) != max(book.postings, default=0):
-                yield report_unchecked(entry.where, "carried_unknown", cycle=before[:64])
+    carried_cycles: set[str] = set()
+    for cycle in sorted(books):
+        for entry, source_cycle, fen in books[cycle].brought:
+            if source_cycle in carried_cycles:
+                yield fault(entry.where, "carried_twice", cycle=source_cycle[:64])
+            carried_cycles.add(source_cycle)
+            book = books.get(source_cycle)
+            redacted = "carry" in redacted_postings.before(f"cycle:{source_cycle}", case.place(entry))
+            if book is None or redacted or len(book.postings) != max(book.postings, default=0):
+                yield report_unchecked(entry.where, "carried_unknown", cycle=source_cycle[:64])
                 continue
-            right = sum(one.fen for one in book.postings.values() if one.receives == "carried")
-            if fen != right:
-                yield fault(entry.where, "carried_other", cycle=before[:64], said=fen, right=right)
+            expected = sum(posting.fen for posting in book.postings.values() if posting.receives == "carried")
+            if fen != expected:
+                yield fault(entry.where, "carried_other", cycle=source_cycle[:64], said=fen, right=expected)
             yield Checked(1)
 
 
-def _struck(entry: Entry, found: dict[str, Ledger], taken: set[tuple[str, int]]) -> Iterator[ReportLine]:
-    """Check that a reversal exactly mirrors the postings it names and that none is already in `taken`."""
+def _struck(
+    entry: Entry, books: dict[str, Ledger], reversed_postings: set[tuple[str, int]]
+) -> Iterator[ReportLine]:
+    """Check that a reversal exactly mirrors the postings it names and that none is already in `reversed_postings`."""
     cycle, numbers = cycle_of(entry), shape.numbers(entry.facts, "struck")
-    said = [posting_of(line, entry.subject) for line in shape.get_list(entry.facts, "postings")]
-    if len(said) != len(numbers):
+    published = [posting_of(line, entry.subject) for line in shape.get_list(entry.facts, "postings")]
+    if len(published) != len(numbers):
         raise shape.Malformed("struck")
-    book = found.get(cycle, Ledger(cycle))
-    for one, number in zip(said, numbers, strict=True):
-        act = STRUCK.get((one.gives, one.receives), "")
-        right = Posting(number, act, one.receives, one.gives, one.fen, one.subject)
-        first = (
-            book.postings.get(number) or book.monthly.get(number) or right
+    book = books.get(cycle, Ledger(cycle))
+    for posting, number in zip(published, numbers, strict=True):
+        act = STRUCK.get((posting.gives, posting.receives), "")
+        expected = Posting(number, act, posting.receives, posting.gives, posting.fen, posting.subject)
+        original = (
+            book.postings.get(number) or book.monthly.get(number) or expected
         )  # a missing posting is reported by `_cycle`
-        if first != right or number >= one.number or (cycle, number) in taken:
+        if original != expected or number >= posting.number or (cycle, number) in reversed_postings:
             yield fault(entry.where, "struck_other", number=number)
-        taken.add((cycle, number))
+        reversed_postings.add((cycle, number))
     yield Checked(1)
 
 
 def _final(
     entry: Entry,
-    place: Place,
-    of_project: dict[str, list[tuple[Posting, Place]]],
-    unseen: Unseen,
-    numbered: dict[int, Posting],
+    position: Place,
+    postings_by_project: dict[str, list[tuple[Posting, Place]]],
+    redacted_postings: Unseen,
+    postings_by_number: dict[int, Posting],
 ) -> Iterator[ReportLine]:
     """Yield the verifier's report lines from comparing a project's final account notice (E4) with its ledger
     postings and their totals.
 
-    `place` is the notice's log position, `unseen` indexes redacted money entries and `numbered` has its cycle's
+    `position` is the notice's log position, `redacted_postings` indexes redacted money entries and `postings_by_number` has its cycle's
     postings.
     """
     facts = entry.facts
@@ -266,32 +279,42 @@ def _final(
         yield report_unchecked(entry.where, "no_postings")
         return
     project = entry.subject.removesuffix("-E4").partition("-E4.")[0]
-    said = [posting_of(line, project) for line in shape.get_list(facts, "postings")]
+    published = [posting_of(line, project) for line in shape.get_list(facts, "postings")]
     # Later postings, such as the release of retention, are not in the final account.
-    expected = [one for one, at in of_project.get(project, ()) if at < place]
-    acts, known = unseen.before(project, place), set(expected)
-    untold = {one for one in said if one.act in acts and numbered.get(one.number, one) == one} - known
-    if acts and [one for one in said if one not in untold] == expected:
+    expected = [
+        posting for posting, posted_at in postings_by_project.get(project, ()) if posted_at < position
+    ]
+    redacted_acts, expected_set = redacted_postings.before(project, position), set(expected)
+    redacted = {
+        posting
+        for posting in published
+        if posting.act in redacted_acts and postings_by_number.get(posting.number, posting) == posting
+    } - expected_set
+    if redacted_acts and [posting for posting in published if posting not in redacted] == expected:
         yield report_unchecked(entry.where, "rests_withheld")
-    elif expected and said != expected:
+    elif expected and published != expected:
         yield fault(entry.where, "final_postings")
     sums: Counter[str] = Counter()
-    for one in said:
-        sums[one.receives] += one.fen
-        sums[one.gives] -= one.fen
-        sums[f"act:{one.act}"] += one.fen
-    right = {
+    for posting in published:
+        sums[posting.receives] += posting.fen
+        sums[posting.gives] -= posting.fen
+        sums[f"act:{posting.act}"] += posting.fen
+    expected_totals = {
         "paid": sums["paid"],
         "retention": sums["retention"],
         "supplements": sums["act:supplement"] - sums["act:reduce"],
         "remainder": sums["act:settle"],
     }
-    signed = [one.fen for one in said if one.act in ("contract", "opening") and one.receives == "contracted"]
-    if len(signed) == 1:  # the postings do not show what a replaced contractor earned
-        right["contracted"] = signed[0]
+    contract_amounts = [
+        posting.fen
+        for posting in published
+        if posting.act in ("contract", "opening") and posting.receives == "contracted"
+    ]
+    if len(contract_amounts) == 1:  # the postings do not show what a replaced contractor earned
+        expected_totals["contracted"] = contract_amounts[0]
     if "penalty" in facts:
-        right["penalty"] = sums["act:penalty"]
-    for what, fen in right.items():
-        if shape.number(facts, what, -(2**53)) != fen:
-            yield fault(entry.where, "sum_other", what=what, said=str(facts[what])[:40], right=fen)
+        expected_totals["penalty"] = sums["act:penalty"]
+    for name, fen in expected_totals.items():
+        if shape.number(facts, name, -(2**53)) != fen:
+            yield fault(entry.where, "sum_other", what=name, said=str(facts[name])[:40], right=fen)
     yield Checked(1)

@@ -19,7 +19,7 @@ def lot(case: Case) -> Iterator[ReportLine]:
     waiting: dict[str, Entry] = {}
     drawn: dict[str, Entry] = {}
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Verify one log entry that prepares or completes a public random draw, yielding report lines and tracking
         unfinished draws.
         """
@@ -35,7 +35,7 @@ def lot(case: Case) -> Iterator[ReportLine]:
             yield from _once(entry, drawn.get(code))
             drawn[code] = entry
 
-    yield from check_each_entry(case, look, "lot.")
+    yield from check_each_entry(case, check_entry, "lot.")
     for code in sorted(waiting):
         yield report_unchecked(waiting[code].where, "not_drawn")
 
@@ -46,10 +46,10 @@ def _prepared(entry: Entry) -> Iterator[ReportLine]:
     """
     codes = _codes(entry, "codes")
     try:
-        right = hash_of(codes).hex()
+        expected = hash_of(codes).hex()
     except ValueError:
         raise shape.Malformed("codes") from None
-    if shape.text(entry.facts, "population") != right:
+    if shape.text(entry.facts, "population") != expected:
         yield fault(entry.where, "population")
 
 
@@ -73,14 +73,14 @@ def _drawn(case: Case, entry: Entry, prepared: Entry | None) -> Iterator[ReportL
     yield Checked(1)
 
 
-def _once(entry: Entry, before: Entry | None) -> Iterator[ReportLine]:
+def _once(entry: Entry, previous: Entry | None) -> Iterator[ReportLine]:
     """Report a draw with two different results: a fault within one log, unchecked across logs."""
-    if before is None or shape.digest(before.facts, "seed") == shape.digest(entry.facts, "seed"):
+    if previous is None or shape.digest(previous.facts, "seed") == shape.digest(entry.facts, "seed"):
         return
-    if before.log == entry.log:
-        yield fault(entry.where, "drawn_twice", first=before.where)
+    if previous.log == entry.log:
+        yield fault(entry.where, "drawn_twice", first=previous.where)
     else:
-        yield report_unchecked(entry.where, "drawn_before", first=before.where)
+        yield report_unchecked(entry.where, "drawn_before", first=previous.where)
 
 
 def _bound(case: Case, entry: Entry, prepared: Entry, disclosed: Draw) -> Iterator[ReportLine]:

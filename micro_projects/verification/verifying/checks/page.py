@@ -25,29 +25,29 @@ def page(case: Case) -> Iterator[ReportLine]:
     An older bundle's page cannot be regenerated, so only its figures are compared and it is reported as
     unauthenticated.
     """
-    found = case.record.files
-    if found is None or PAGE not in found.sizes or PAGE in case.doubted:
+    bundle_files = case.record.files
+    if bundle_files is None or PAGE not in bundle_files.sizes or PAGE in case.doubted:
         return
     if any(where.startswith("logs/") for where in case.doubted):
         yield report_unchecked(PAGE, "readable_rests")
         return
     try:
-        given = found.read(PAGE)
+        actual = bundle_files.read(PAGE)
     except Broken as broken:
         yield broken.fault
         return
-    revision = read_revision(given)
-    if revision is None and not any(path.startswith(_RENDERER) for path in found.sizes):
-        yield from compare_figures(case, given)
+    revision = read_revision(actual)
+    if revision is None and not any(path.startswith(_RENDERER) for path in bundle_files.sizes):
+        yield from compare_figures(case, actual)
     elif revision is not None and revision > len(load_revisions()):
         # Report a fault, not an unchecked item: otherwise a forger would only have to raise the number.
         yield fault(PAGE, "page_newer")
     else:
-        yield _compare_page(case, given, revision or len(load_revisions()))
+        yield _compare_page(case, actual, revision or len(load_revisions()))
 
 
-def _compare_page(case: Case, given: bytes, revision: int) -> ReportLine:
-    """Regenerate the readable page and compare it with `given`; a fault names the first differing line."""
+def _compare_page(case: Case, actual: bytes, revision: int) -> ReportLine:
+    """Regenerate the readable page and compare it with `actual`; a fault names the first differing line."""
     logs = [
         SignedLog(
             log.id,
@@ -64,7 +64,7 @@ def _compare_page(case: Case, given: bytes, revision: int) -> ReportLine:
         return fault(
             PAGE, "page_differs", line=1
         )  # the application could not have rendered these facts either
-    pairs = enumerate(zip_longest(given.split(b"\n"), expected.split(b"\n")), 1)
+    pairs = enumerate(zip_longest(actual.split(b"\n"), expected.split(b"\n")), 1)
     line = next((number for number, (left, right) in pairs if left != right), None)
     return Checked(1) if line is None else fault(PAGE, "page_differs", line=line)
 

@@ -60,9 +60,9 @@ class _Rows(HTMLParser):
             if not self._deep:
                 self.rows.append(_Row(tag))
             self._deep.append(tag)
-        found = _ENTRY.fullmatch(dict(attrs).get("href") or "") if tag == "a" else None
-        if found and self._deep:
-            self.rows[-1].about.append((found[1], int(found[2])))
+        match = _ENTRY.fullmatch(dict(attrs).get("href") or "") if tag == "a" else None
+        if match and self._deep:
+            self.rows[-1].about.append((match[1], int(match[2])))
 
     def handle_endtag(self, tag: str) -> None:
         """Close the current row or nested item if `tag` ends it."""
@@ -84,46 +84,48 @@ def compare_figures(case: Case, page: bytes) -> Iterator[ReportLine]:
     Entries that the page leaves out are faults, and the page is always reported as unauthenticated.
     """
     try:
-        read = _Rows()
-        read.feed(page.decode("utf-8"))
-        read.close()
+        parser = _Rows()
+        parser.feed(page.decode("utf-8"))
+        parser.close()
     except UnicodeError:
         yield fault(PAGE, "malformed", key="UTF-8")
         return
-    told = {(log.id, entry.index): (entry, parts) for log in case.logs.values() for entry, parts in log.told}
-    for row in read.rows:
-        yield from _row(row, told)
+    published = {
+        (log.id, entry.index): (entry, parts) for log in case.logs.values() for entry, parts in log.told
+    }
+    for row in parser.rows:
+        yield from _row(row, published)
     yield from _outside(
-        case, read.outside, b"".join(part for _, parts in told.values() for part in parts.values())
+        case, parser.outside, b"".join(part for _, parts in published.values() for part in parts.values())
     )
-    shown = {key for row in read.rows for key in row.about}
-    for log, index in sorted(told.keys() - shown):
+    linked_keys = {key for row in parser.rows for key in row.about}
+    for log, index in sorted(published.keys() - linked_keys):
         yield fault(PAGE, "page_lacks", log=log, index=index)
     yield report_unchecked(PAGE, "page_words")
 
 
-def _row(row: _Row, told: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[ReportLine]:
+def _row(row: _Row, published: Mapping[Key, tuple[Entry, Mapping[str, bytes]]]) -> Iterator[ReportLine]:
     """Yield verifier faults if a row of an evidence bundle's HTML page has figures or a summary that are not in the
     log entries it links to.
     """
     for log, index in row.about:
-        if (log, index) not in told:
+        if (log, index) not in published:
             yield fault(PAGE, "page_absent", log=log, index=index)
             return
-    about = [told[key] for key in row.about]
-    said = "".join(row.words)
-    sayable = set[str]().union(*(_sayable(entry, parts) for entry, parts in about))
+    linked_entries = [published[key] for key in row.about]
+    row_text = "".join(row.words)
+    allowed = set[str]().union(*(_sayable(entry, parts) for entry, parts in linked_entries))
     entries = ", ".join(f"{log} {index}" for log, index in row.about) or "—"
     figures = [word for word in _WORD.findall(" ".join(row.words)) if _FIGURE.search(word)]
     figures += [word for word in _WORD.findall(" ".join(row.labels)) if _LARGE.search(word)]
     for word in figures:
-        if word not in sayable:
+        if word not in allowed:
             yield fault(PAGE, "page_figure", figure=word, entries=entries)
     if row.tag == "li":
-        for entry, parts in about[:1]:
-            if "text" in parts and _close(parts["text"].decode()) not in _close(said):
+        for entry, parts in linked_entries[:1]:
+            if "text" in parts and _close(parts["text"].decode()) not in _close(row_text):
                 yield fault(PAGE, "page_sentence", log=entry.log, index=entry.index)
-    yield Checked(len(about))
+    yield Checked(len(linked_entries))
 
 
 def _outside(case: Case, row: _Row, disclosed: bytes) -> Iterator[ReportLine]:
@@ -150,40 +152,45 @@ def _sayable(entry: Entry, parts: Mapping[str, bytes]) -> set[str]:
     legitimately show for a log entry.
     """
     facts = whole_facts(parts)
-    written = [entry.subject, str(entry.index), entry.issued_at.isoformat(), *parts]
-    written += [body.decode() for name, body in parts.items() if name != "facts"]
-    written += [word for name in entry.withheld for word in (name, *name.split("-"))]
+    texts = [entry.subject, str(entry.index), entry.issued_at.isoformat(), *parts]
+    texts += [body.decode() for name, body in parts.items() if name != "facts"]
+    texts += [word for name in entry.withheld for word in (name, *name.split("-"))]
     numbers: set[int] = set()
-    _gather(facts, written, numbers)
-    every = " ".join(written)
-    found = set(_WORD.findall(every))
-    for written_time in _TIME.findall(every):
-        found |= _clock(written_time)
+    _gather(facts, texts, numbers)
+    all_text = " ".join(texts)
+    tokens = set(_WORD.findall(all_text))
+    for iso_time in _TIME.findall(all_text):
+        tokens |= _clock(iso_time)
     for number in numbers:
-        size = abs(number)
-        found |= {str(size), f"{size / 100:g}", f"{size / 10:.1f}", f"¥{size // 100:,}.{size % 100:02d}"}
-    return found
+        magnitude = abs(number)
+        tokens |= {
+            str(magnitude),
+            f"{magnitude / 100:g}",
+            f"{magnitude / 10:.1f}",
+            f"¥{magnitude // 100:,}.{magnitude % 100:02d}",
+        }
+    return tokens
 
 
-def _gather(value: Any, written: list[str], numbers: set[int]) -> None:
-    """Add the keys and strings in a JSON value to `written`, and its integers to `numbers`."""
+def _gather(value: Any, texts: list[str], numbers: set[int]) -> None:
+    """Add the keys and strings in a JSON value to `texts`, and its integers to `numbers`."""
     if isinstance(value, dict):
-        written += value
-        for one in value.values():
-            _gather(one, written, numbers)
+        texts += value
+        for item in value.values():
+            _gather(item, texts, numbers)
     elif isinstance(value, list):
-        for one in value:
-            _gather(one, written, numbers)
+        for item in value:
+            _gather(item, texts, numbers)
     elif isinstance(value, int):
         numbers.add(int(value))
     elif isinstance(value, str):
-        written.append(value)
+        texts.append(value)
 
 
-def _clock(written: str) -> set[str]:
+def _clock(iso_time: str) -> set[str]:
     """Return the numbers that may appear when an ISO time is displayed, including the previous day's for deadlines."""
     try:
-        at = datetime.fromisoformat(written)
+        at = datetime.fromisoformat(iso_time)
         at = at.astimezone(_ZONE) if at.tzinfo else at
         days = (at, at - timedelta(days=1))
     except (ValueError, OverflowError):

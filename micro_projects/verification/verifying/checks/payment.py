@@ -55,10 +55,10 @@ class _Money:
 
 def payment(case: Case) -> Iterator[ReportLine]:
     """Check each project's commitments, contracts, payments and reversals in log order."""
-    money = _Money()
-    unseen = Unseen(case)
+    totals = _Money()
+    redacted_postings = Unseen(case)
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record the project costs on a frozen ballot, or verify one of a project's money log entries, yielding
         report lines.
         """
@@ -66,56 +66,62 @@ def payment(case: Case) -> Iterator[ReportLine]:
         if entry.kind == "round.frozen":
             for line in shape.get_list(entry.facts, "projects"):
                 code = shape.text(line, "code")
-                money.resolved[code], money.frozen_in[code] = shape.number(line, "cost"), entry.log
+                totals.resolved[code], totals.frozen_in[code] = shape.number(line, "cost"), entry.log
         elif entry.subject.startswith("project:") and "postings" in entry.facts:
-            acts = unseen.before(entry.subject, case.place(entry))
-            yield from _project(entry, money, acts)
-            yield from returned(entry, money.sources[entry.code], unseen=acts)
+            redacted_acts = redacted_postings.before(entry.subject, case.place(entry))
+            yield from _project(entry, totals, redacted_acts)
+            yield from returned(entry, totals.sources[entry.code], unseen=redacted_acts)
 
-    def untold(entry: Entry) -> None:
+    def note_redacted(entry: Entry) -> None:
         """Allow for a redacted log entry in the payment check: a reversal may have freed an invoice, and a new
         ballot may have changed project costs.
         """
         if entry.kind == "money.reverse":
-            money.freed.append({key for key, paid in money.invoices.items() if paid.subject == entry.subject})
+            totals.freed.append(
+                {key for key, paid in totals.invoices.items() if paid.subject == entry.subject}
+            )
         if entry.kind == "round.frozen":  # it may have changed the cost of proposals that are not yet funded
             cycle = entry.code.rpartition("-")[0]
-            for code in money.resolved.keys() - money.committed.keys():
+            for code in totals.resolved.keys() - totals.committed.keys():
                 if code.rpartition("-")[0] == cycle:
-                    del money.resolved[code]
+                    del totals.resolved[code]
 
-    yield from check_each_entry(case, look, "round.frozen", "money.", untold=untold)
+    yield from check_each_entry(case, check_entry, "round.frozen", "money.", untold=note_redacted)
 
 
-def _project(entry: Entry, money: _Money, unseen: set[str]) -> Iterator[ReportLine]:
-    """Apply one of a project's money log entries to the running totals in `money` and yield the verifier's report
+def _project(entry: Entry, totals: _Money, redacted_acts: set[str]) -> Iterator[ReportLine]:
+    """Apply one of a project's money log entries to the running totals in `totals` and yield the verifier's report
     lines for it.
 
-    `unseen` holds the posting types of earlier redacted entries, which can make an apparent overspend uncheckable.
+    `redacted_acts` holds the posting types of earlier redacted entries, which can make an apparent overspend uncheckable.
     """
     code = entry.code
     assert entry.facts is not None
     for line in shape.get_list(entry.facts, "postings"):
-        _post(posting_of(line, entry.subject), code, money)
+        _post(posting_of(line, entry.subject), code, totals)
     # Between two logs a later ballot can be missing.
-    if entry.kind == "money.commit" and money.frozen_in.get(code) == entry.log:
-        yield from _committed(entry, code, money)
+    if entry.kind == "money.commit" and totals.frozen_in.get(code) == entry.log:
+        yield from _committed(entry, code, totals)
     if entry.kind == "money.opening":
         yield from _check_opening(entry)
     if entry.kind == "money.contract":
-        yield from _contract(entry, code, money, unseen)
+        yield from _contract(entry, code, totals, redacted_acts)
     if entry.kind == "money.reverse":
-        yield from _reversed(entry, code, money)
+        yield from _reversed(entry, code, totals)
     if entry.kind in PAYS:
-        money.requests[code, str(entry.facts.get("number"))] = _whole(entry)
+        totals.requests[code, str(entry.facts.get("number"))] = _whole(entry)
         yield from _hands(entry)
-        yield from _invoice(entry, money)
-        if not money.contracted[code]:
+        yield from _invoice(entry, totals)
+        if not totals.contracted[code]:
             yield report_unchecked(entry.where, "no_contract", project=code[:64])
-        elif money.paid[code] > money.contracted[code]:
-            most, paid = money.contracted[code], money.paid[code]
-            over = fault(entry.where, "overpaid", project=code[:64], paid=paid, most=most)
-            yield report_unchecked(entry.where, "rests_withheld") if unseen & MORE_TO_PAY else over
+        elif totals.paid[code] > totals.contracted[code]:
+            limit, paid = totals.contracted[code], totals.paid[code]
+            overspend_fault = fault(entry.where, "overpaid", project=code[:64], paid=paid, most=limit)
+            yield (
+                report_unchecked(entry.where, "rests_withheld")
+                if redacted_acts & MORE_TO_PAY
+                else overspend_fault
+            )
         yield Checked(1)
 
 
@@ -138,65 +144,71 @@ def _whole(entry: Entry) -> int:
     return sum(posting_of(line, entry.subject).fen for line in shape.get_list(entry.facts, "postings"))
 
 
-def _reversed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
+def _reversed(entry: Entry, code: str, totals: _Money) -> Iterator[ReportLine]:
     """Check a payment reversal's approvers and amount, and free its invoice."""
     assert entry.facts is not None
     proposed, confirmed, released = _tokens(shape.mapping(entry.facts, "hands"), BACK)
     if confirmed in (proposed, released):
         yield fault(entry.where, "reversed_alone")
-    number, back = shape.number(entry.facts, "number", 1), _whole(entry)
-    paid = money.requests.pop((code, str(number)), None)
+    number, reversed_fen = shape.number(entry.facts, "number", 1), _whole(entry)
+    paid = totals.requests.pop((code, str(number)), None)
     if paid is None:
         yield report_unchecked(entry.where, "no_payment", number=number)
-    elif paid != back:
-        yield fault(entry.where, "reversed_other", number=number, fen=back, paid=paid)
+    elif paid != reversed_fen:
+        yield fault(entry.where, "reversed_other", number=number, fen=reversed_fen, paid=paid)
     if "invoice" in entry.facts:
         invoice = shape.mapping(entry.facts, "invoice")
-        money.invoices.pop((shape.text(invoice, "issuer"), shape.text(invoice, "number")), None)
+        totals.invoices.pop((shape.text(invoice, "issuer"), shape.text(invoice, "number")), None)
     yield Checked(1)
 
 
-def _post(one: Posting, code: str, money: _Money) -> None:
+def _post(posting: Posting, code: str, totals: _Money) -> None:
     """Apply one posting to the project's committed, contracted, supplement and paid totals."""
-    if one.act == "reverse":
-        if one.receives == "contracted":
-            money.paid[code] -= one.fen
+    if posting.act == "reverse":
+        if posting.receives == "contracted":
+            totals.paid[code] -= posting.fen
         return
-    if one.act == "commit" or (one.act, one.receives) == ("opening", "committed"):
-        money.committed[code] += one.fen
-    if one.act in ("supplement", "contribute"):
-        money.supplements[code] += one.fen
-    if one.act == "strike" and one.gives == "committed":
-        money.supplements[code] -= one.fen
-    if one.receives == "contracted":
-        money.contracted[code] += one.fen
-    elif one.gives == "contracted":
-        if one.receives in ("paid", "retention"):
-            money.paid[code] += one.fen
+    if posting.act == "commit" or (posting.act, posting.receives) == ("opening", "committed"):
+        totals.committed[code] += posting.fen
+    if posting.act in ("supplement", "contribute"):
+        totals.supplements[code] += posting.fen
+    if posting.act == "strike" and posting.gives == "committed":
+        totals.supplements[code] -= posting.fen
+    if posting.receives == "contracted":
+        totals.contracted[code] += posting.fen
+    elif posting.gives == "contracted":
+        if posting.receives in ("paid", "retention"):
+            totals.paid[code] += posting.fen
         else:
-            money.contracted[code] -= one.fen
+            totals.contracted[code] -= posting.fen
 
 
-def _committed(entry: Entry, code: str, money: _Money) -> Iterator[ReportLine]:
+def _committed(entry: Entry, code: str, totals: _Money) -> Iterator[ReportLine]:
     """Report, once per project, a commitment above the cost on the ballot."""
-    fen, most = money.committed[code], money.resolved.get(code)
-    if most is not None and fen > most and code not in money.faulted:
-        money.faulted.add(code)
-        yield fault(entry.where, "over_resolved", project=code[:64], fen=fen, most=most)
+    fen, limit = totals.committed[code], totals.resolved.get(code)
+    if limit is not None and fen > limit and code not in totals.faulted:
+        totals.faulted.add(code)
+        yield fault(entry.where, "over_resolved", project=code[:64], fen=fen, most=limit)
 
 
-def _contract(entry: Entry, code: str, money: _Money, unseen: set[str]) -> Iterator[ReportLine]:
+def _contract(entry: Entry, code: str, totals: _Money, redacted_acts: set[str]) -> Iterator[ReportLine]:
     """Check that a project's contracted amount does not exceed its voted cost plus supplements."""
     assert entry.facts is not None
-    resolved = money.resolved.get(code, money.committed.get(code))
-    if resolved is None:
+    voted_cost = totals.resolved.get(code, totals.committed.get(code))
+    if voted_cost is None:
         yield report_unchecked(entry.where, "not_resolved", project=code[:64])
         return
-    yield from _committed(entry, code, money)
-    most = resolved + money.supplements[code]
-    if money.contracted[code] > most:
-        over = fault(entry.where, "over_resolved", project=code[:64], fen=money.contracted[code], most=most)
-        yield report_unchecked(entry.where, "rests_withheld") if unseen & MORE_TO_BIND else over
+    yield from _committed(entry, code, totals)
+    limit = voted_cost + totals.supplements[code]
+    if totals.contracted[code] > limit:
+        overspend_fault = fault(
+            entry.where, "over_resolved", project=code[:64], fen=totals.contracted[code], most=limit
+        )
+        yield (
+            report_unchecked(entry.where, "rests_withheld")
+            if redacted_acts & MORE_TO_BIND
+            else overspend_fault
+        )
     yield Checked(1)
 
 
@@ -206,24 +218,24 @@ def _hands(entry: Entry) -> Iterator[ReportLine]:
     if "hands" not in entry.facts:
         yield report_unchecked(entry.where, "hands_unknown")
         return
-    three = _tokens(shape.mapping(entry.facts, "hands"), HANDS)
-    if len(set(three)) != len(three):
+    tokens = _tokens(shape.mapping(entry.facts, "hands"), HANDS)
+    if len(set(tokens)) != len(tokens):
         yield fault(entry.where, "same_hand")
 
 
-def _tokens(hands: dict[str, Any], names: tuple[str, ...]) -> list[str]:
-    """Return the pseudonymous tokens of the people who handled a payment, for the roles in `names`.
+def _tokens(handlers: dict[str, Any], roles: tuple[str, ...]) -> list[str]:
+    """Return the pseudonymous tokens of the people who handled a payment, for the roles in `roles`.
 
     Raises `Malformed` unless each is 16 hex digits.
     """
-    tokens = [shape.text(hands, hand) for hand in names]
-    for hand, token in zip(names, tokens, strict=True):
+    tokens = [shape.text(handlers, role) for role in roles]
+    for role, token in zip(roles, tokens, strict=True):
         if not TOKEN.fullmatch(token):  # a name or id would identify the person
-            raise shape.Malformed(hand)
+            raise shape.Malformed(role)
     return tokens
 
 
-def _invoice(entry: Entry, money: _Money) -> Iterator[ReportLine]:
+def _invoice(entry: Entry, totals: _Money) -> Iterator[ReportLine]:
     """Record a payment's invoice and report it if it was already paid."""
     assert entry.facts is not None
     if "invoice" not in entry.facts:
@@ -233,14 +245,14 @@ def _invoice(entry: Entry, money: _Money) -> Iterator[ReportLine]:
     key = shape.text(invoice, "issuer"), shape.text(invoice, "number")
     if not key[1]:
         return  # releasing retention needs no invoice
-    first = money.invoices.setdefault(key, entry)
+    first = totals.invoices.setdefault(key, entry)
     if first is entry:
-        for one in money.freed:
-            one.discard(key)  # this payment came after those reversals
-    elif freed := next((one for one in money.freed if key in one), None):
-        money.freed.remove(freed)
-        del money.invoices[key]
+        for invoice_keys in totals.freed:
+            invoice_keys.discard(key)  # this payment came after those reversals
+    elif freed := next((invoice_keys for invoice_keys in totals.freed if key in invoice_keys), None):
+        totals.freed.remove(freed)
+        del totals.invoices[key]
         yield report_unchecked(entry.where, "rests_withheld")
-        yield from _invoice(entry, money)
+        yield from _invoice(entry, totals)
     else:
         yield fault(entry.where, "invoice_twice", number=key[1][:40], first=first.where)

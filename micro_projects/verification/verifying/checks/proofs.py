@@ -13,38 +13,38 @@ from micro_projects.verification.verifying.report import Broken, Checked, Report
 
 def proofs(case: Case) -> Iterator[ReportLine]:
     """Check every inclusion proof in a bundle. This is skipped when verifying a URL."""
-    found = case.record.files
-    if found is None:
+    bundle_files = case.record.files
+    if bundle_files is None:
         return
     for log in case.logs.values():
         folder = case.record.where(log.id, "proofs/")
-        for path in sorted(path for path in found.sizes if path.startswith(folder)):
+        for path in sorted(path for path in bundle_files.sizes if path.startswith(folder)):
             if log.head is None or log.tree is None:
                 return
             try:
-                told = shape.load(found.read(path, MOST_NOTE))
-                right = _leads(log, told) and path == f"{folder}{told['index']}.json"
+                proof = shape.load(bundle_files.read(path, MOST_NOTE))
+                is_valid = _leads(log, proof) and path == f"{folder}{proof['index']}.json"
             except Broken as broken:
                 yield broken.fault
                 continue
-            except shape.Malformed as wrong:
-                yield fault(path, "malformed", key=wrong.key[:64])
+            except shape.Malformed as error:
+                yield fault(path, "malformed", key=error.key[:64])
                 continue
-            if right:
+            if is_valid:
                 yield Checked(1)
             else:
                 yield fault(path, "bad_proof")
 
 
-def _leads(log: Log, told: object) -> bool:
+def _leads(log: Log, proof: object) -> bool:
     """Return whether an inclusion proof in the API's JSON format is valid for this log."""
     assert log.head is not None and log.tree is not None
-    index, size = shape.number(told, "index"), shape.number(told, "size")
-    leaf, root = shape.digest(told, "leaf"), shape.digest(told, "root")
-    path = [shape.hash_of(one, "proof") for one in shape.texts(told, "proof")]
-    inside = index < size <= log.head.size and shape.text(told, "log") == log.id
+    index, size = shape.number(proof, "index"), shape.number(proof, "size")
+    leaf, root = shape.digest(proof, "leaf"), shape.digest(proof, "root")
+    path = [shape.hash_of(node, "proof") for node in shape.texts(proof, "proof")]
+    is_in_log = index < size <= log.head.size and shape.text(proof, "log") == log.id
     return (
-        inside
+        is_in_log
         and leaf == log.tree.leaf(index)
         and root == log.tree.root(size)
         and merkle.verify_inclusion(leaf, index, size, path, root)

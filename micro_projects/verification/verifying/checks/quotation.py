@@ -16,65 +16,72 @@ from micro_projects.verification.verifying.report import Checked, ReportLine, fa
 
 def quotation(case: Case) -> Iterator[ReportLine]:
     """Check each project's quotation openings, receipts and awards in log order."""
-    opens: dict[str, datetime] = {}
-    offered: dict[str, set[tuple[str, int]]] = {}
+    opening_times: dict[str, datetime] = {}
+    quotes_by_project: dict[str, set[tuple[str, int]]] = {}
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one procurement log entry (invitation to quote, opening of quotations or award),
         yielding report lines.
         """
         facts = entry.facts
         if entry.kind == "project.invite":
-            opens[entry.code] = shape.instant(facts, "opens_at")
+            opening_times[entry.code] = shape.instant(facts, "opens_at")
         elif entry.kind == "project.opened":
             lines = shape.get_list(facts, "quotations")
-            offered[entry.code] = {(shape.text(q, "contractor"), shape.number(q, "fen")) for q in lines}
-            if entry.is_before(opens.get(entry.code, entry.issued_at)):
+            quotes_by_project[entry.code] = {
+                (shape.text(quote, "contractor"), shape.number(quote, "fen")) for quote in lines
+            }
+            if entry.is_before(opening_times.get(entry.code, entry.issued_at)):
                 yield fault(entry.where, "opened_early")
-            if any("receipt" not in shape.mapping(one) for one in lines):
+            if any("receipt" not in shape.mapping(quote) for quote in lines):
                 yield report_unchecked(entry.where, "older_rules")
                 return
-            for n, one in enumerate(lines, 1):
-                yield from _receipt(entry, n, one)
+            for position, quote in enumerate(lines, 1):
+                yield from _receipt(entry, position, quote)
         else:
             project = entry.code.rpartition("-E1")[0]
-            chosen = shape.text(shape.mapping(facts, "contractor"), "credit_code"), shape.number(facts, "fen")
-            if project not in offered:
+            awarded = (
+                shape.text(shape.mapping(facts, "contractor"), "credit_code"),
+                shape.number(facts, "fen"),
+            )
+            if project not in quotes_by_project:
                 yield report_unchecked(entry.where, "no_quotations")
-            elif chosen not in offered[project]:
+            elif awarded not in quotes_by_project[project]:
                 yield fault(entry.where, "not_quoted")
         yield Checked(1)
 
-    def untold(entry: Entry) -> None:
+    def note_redacted(entry: Entry) -> None:
         """Forget a project's opening time or quotations when a later log entry replacing them is redacted."""
         if entry.kind == "project.invite":
-            opens.pop(entry.code, None)
+            opening_times.pop(entry.code, None)
         elif entry.kind == "project.opened":
-            offered.pop(entry.code, None)
+            quotes_by_project.pop(entry.code, None)
 
-    yield from check_each_entry(case, look, "project.invite", "project.opened", "notice.E1", untold=untold)
+    yield from check_each_entry(
+        case, check_entry, "project.invite", "project.opened", "notice.E1", untold=note_redacted
+    )
 
 
-def _receipt(entry: Entry, n: int, one: dict[str, Any]) -> Iterator[ReportLine]:
-    """Yield a verifier fault unless the receipt hash of the `n`th opened quotation matches its published
+def _receipt(entry: Entry, position: int, quote: dict[str, Any]) -> Iterator[ReportLine]:
+    """Yield a verifier fault unless the receipt hash of the `position`th opened quotation matches its published
     contractor, price, days and text.
     """
-    words = ""
-    if one.get("text"):
-        part = shape.text(shape.mapping(one, "text"), "part")
+    text = ""
+    if quote.get("text"):
+        part = shape.text(shape.mapping(quote, "text"), "part")
         if part not in entry.said:
             yield report_unchecked(entry.where, "part_redacted", part=part[:64])
             return
-        words = entry.said[part]
+        text = entry.said[part]
     number, fen, days = (
         shape.number(entry.facts, "number", 1),
-        shape.number(one, "fen"),
-        shape.number(one, "days"),
+        shape.number(quote, "fen"),
+        shape.number(quote, "days"),
     )
-    firm, salt = shape.text(one, "contractor"), shape.text(one, "salt")
+    contractor, salt = shape.text(quote, "contractor"), shape.text(quote, "salt")
     try:
-        right = Quoted(entry.code, number, firm, fen, days, words, salt).receipt()
+        expected = Quoted(entry.code, number, contractor, fen, days, text, salt).receipt()
     except canonical.NotCanonical:
-        right = ""
-    if right != shape.text(one, "receipt"):
-        yield fault(entry.where, "receipt_other", n=n)
+        expected = ""
+    if expected != shape.text(quote, "receipt"):
+        yield fault(entry.where, "receipt_other", n=position)

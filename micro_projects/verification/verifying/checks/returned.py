@@ -46,58 +46,67 @@ def returned(
     facts = entry.facts
     assert facts is not None
     postings = [posting_of(line, entry.subject) for line in shape.get_list(facts, "postings")]
-    rests = [report_unchecked(entry.where, "rests_withheld")]
-    before = sources.pledged.copy()
+    unchecked_lines = [report_unchecked(entry.where, "rests_withheld")]
+    pledged_before = sources.pledged.copy()
     if entry.kind == "money.strike":
         for number in shape.numbers(facts, "struck"):
             sources.pledged.subtract(sources.moved.pop(number, {}))
     elif entry.kind == "money.penalty":
-        fen = sum(one.fen for one in postings)
-        yield from rests if "contract" in unseen else _penalty(entry, fen, sources.contract)
+        fen = sum(posting.fen for posting in postings)
+        yield from unchecked_lines if "contract" in unseen else _penalty(entry, fen, sources.contract)
     elif sources.pledged or "given_back" in facts:
-        yield from rests if unseen - WITHIN else _shares(entry, postings, sources)
+        yield from unchecked_lines if unseen - WITHIN else _shares(entry, postings, sources)
     if entry.kind == "money.contribute":
-        sources.pledged[shape.number(facts, "number", 1)] += sum(one.fen for one in postings)
+        sources.pledged[shape.number(facts, "number", 1)] += sum(posting.fen for posting in postings)
     if postings and entry.kind in ("money.contribute", "money.reclaim"):
-        sources.moved[postings[0].number] = {n: fen - before[n] for n, fen in sources.pledged.items()}
+        sources.moved[postings[0].number] = {
+            pledge_number: fen - pledged_before[pledge_number]
+            for pledge_number, fen in sources.pledged.items()
+        }
     if entry.kind == "money.contract":
         sources.contract = facts
-    for one in postings:
-        sources.public += one.fen * ((one.gives not in OF_PROJECT) - (one.receives not in OF_PROJECT))
+    for posting in postings:
+        sources.public += posting.fen * (
+            (posting.gives not in OF_PROJECT) - (posting.receives not in OF_PROJECT)
+        )
 
 
 def _penalty(entry: Entry, fen: int, contract: dict[str, Any]) -> Iterator[ReportLine]:
     """Check that a late penalty of `fen` does not exceed what the contract allows. It may be lower."""
     if "penalty_share" not in contract:
         return
-    daily, highest = (shape.number(contract, name) for name in ("penalty_share", "penalty_most_share"))
+    daily_share, max_share = (
+        shape.number(contract, name) for name in ("penalty_share", "penalty_most_share")
+    )
     amount, days = Money(shape.number(contract, "amount")), shape.number(entry.facts, "days_late")
-    most = settlement_rules.penalty(amount, daily, highest, days).fen
-    if fen > most:
-        yield fault(entry.where, "sum_other", what="penalty", said=str(fen), right=most)
+    limit = settlement_rules.penalty(amount, daily_share, max_share, days).fen
+    if fen > limit:
+        yield fault(entry.where, "sum_other", what="penalty", said=str(fen), right=limit)
     yield Checked(1)
 
 
 def _shares(entry: Entry, postings: list[Posting], sources: Sources) -> Iterator[ReportLine]:
     """Check that the refund to each contributor is proportional to their share, and deduct it from `sources`."""
-    left: Counter[str] = Counter()
-    for one in postings:
-        if one.receives in BACK:
-            left[one.gives] += one.fen
+    refunded: Counter[str] = Counter()
+    for posting in postings:
+        if posting.receives in BACK:
+            refunded[posting.gives] += posting.fen
     numbers = sorted(sources.pledged)
-    has = [Money(max(sources.public, 0)), *(Money(sources.pledged[number]) for number in numbers)]
-    right: Counter[int] = Counter()
-    for fen in left.values():
-        shares = split(Money(fen), has)
-        has = [one - share for one, share in zip(has, shares, strict=True)]
-        right.update({number: share.fen for number, share in zip(numbers, shares[1:], strict=True)})
+    balances = [Money(max(sources.public, 0)), *(Money(sources.pledged[number]) for number in numbers)]
+    expected: Counter[int] = Counter()
+    for fen in refunded.values():
+        shares = split(Money(fen), balances)
+        balances = [balance - share for balance, share in zip(balances, shares, strict=True)]
+        expected.update({number: share.fen for number, share in zip(numbers, shares[1:], strict=True)})
     assert entry.facts is not None
     lines = shape.get_list(entry.facts, "given_back") if "given_back" in entry.facts else []
-    said = Counter({shape.number(line, "number", 1): shape.number(line, "fen", 1) for line in lines})
-    for number in sorted(said.keys() | right.keys()):
-        if said[number] != right[number]:
-            what = f"given_back {number}"
-            yield fault(entry.where, "sum_other", what=what, said=str(said[number]), right=right[number])
-    sources.pledged.subtract(said)
-    if left:
+    published = Counter({shape.number(line, "number", 1): shape.number(line, "fen", 1) for line in lines})
+    for number in sorted(published.keys() | expected.keys()):
+        if published[number] != expected[number]:
+            label = f"given_back {number}"
+            yield fault(
+                entry.where, "sum_other", what=label, said=str(published[number]), right=expected[number]
+            )
+    sources.pledged.subtract(published)
+    if refunded:
         yield Checked(1)

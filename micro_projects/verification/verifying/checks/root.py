@@ -34,7 +34,7 @@ def root(case: Case, progress: Progress) -> Iterator[ReportLine]:
 def _leaves(case: Case, log: Log, size: int, progress: Progress) -> Generator[ReportLine, None, bytes | None]:
     """Read a log's leaf tiles; return the concatenated hashes, or None after a missing or wrong-length tile."""
     rows: list[bytes] = []
-    whole = True
+    complete = True
     for start in progress.over("tiles", range(0, size, tiles.WIDTH)):
         width = min(tiles.WIDTH, size - start)
         path = tiles.path(0, start // tiles.WIDTH, width)
@@ -42,13 +42,13 @@ def _leaves(case: Case, log: Log, size: int, progress: Progress) -> Generator[Re
             row = case.record.tile(log.id, path)
         except Broken as broken:
             yield broken.fault
-            whole = False
+            complete = False
             continue
         if len(row) != HASH * width:
             yield fault(case.record.where(log.id, path), "tile_length")
-            whole = False
+            complete = False
         rows.append(row)
-    return b"".join(rows) if whole else None
+    return b"".join(rows) if complete else None
 
 
 def _above(case: Case, log: Log, tree: Tree) -> Iterator[ReportLine]:

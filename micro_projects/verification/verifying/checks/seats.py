@@ -29,76 +29,83 @@ class Known:
 
 def seats(case: Case) -> Iterator[ReportLine]:
     """Recompute each project's supervisors and their replacements, and report any difference."""
-    lots: dict[str, dict[str, Standing]] = {}
+    candidates_by_draw: dict[str, dict[str, Standing]] = {}
     projects: dict[str, Known] = {}
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def check_entry(entry: Entry) -> Iterator[ReportLine]:
         """Record or verify one log entry about drawing a project's resident supervisors (candidates, order or
         seats), yielding report lines.
         """
         if entry.kind == "supervision.population" and "households" not in shape.mapping(entry.facts):
             yield report_unchecked(entry.where, "older_rules")
         elif entry.kind == "supervision.population":
-            lots[shape.text(entry.facts, "lot")] = _standing(entry)
+            candidates_by_draw[shape.text(entry.facts, "lot")] = _standing(entry)
             projects.setdefault(entry.code, Known()).places = _places(entry)
-        elif entry.kind == "lot.drawn" and shape.text(entry.facts, "lot") in lots:
-            told = lots[shape.text(entry.facts, "lot")]
+        elif entry.kind == "lot.drawn" and shape.text(entry.facts, "lot") in candidates_by_draw:
+            candidates = candidates_by_draw[shape.text(entry.facts, "lot")]
             order = shape.texts(entry.facts, "order")
-            if set(order) != set(told):
+            if set(order) != set(candidates):
                 yield fault(entry.where, "population")
-            projects[entry.code].drawn |= {code: told[code] for code in order if code in told}
+            projects[entry.code].drawn |= {code: candidates[code] for code in order if code in candidates}
         elif entry.kind == "supervision.seats":
             yield from _seated(entry, projects.get(entry.code))
 
-    def untold(entry: Entry) -> None:
+    def note_redacted(entry: Entry) -> None:
         """Note that a log entry about a project's resident supervisors is redacted, so that later mismatches may
         count as unchecked.
         """
         projects.setdefault(entry.code, Known()).untold.add(entry.kind)
 
     yield from check_each_entry(
-        case, look, "supervision.population", "supervision.seats", "lot.drawn", untold=untold
+        case, check_entry, "supervision.population", "supervision.seats", "lot.drawn", untold=note_redacted
     )
 
 
 def _places(entry: Entry) -> int:
     """Return an entry's number of supervisor seats. Raises `Malformed` unless it is from 1 to `MOST_PLACES`."""
-    places = shape.number(entry.facts, "places", 1)
-    if places > MOST_PLACES:
+    seat_count = shape.number(entry.facts, "places", 1)
+    if seat_count > MOST_PLACES:
         raise shape.Malformed("places")
-    return places
+    return seat_count
 
 
 def _standing(entry: Entry) -> dict[str, Standing]:
     """Parse each supervisor candidate's tier, grid and household, by draw code. Raises `Malformed`."""
     facts = entry.facts
     tiers, households = shape.mapping(facts, "tiers"), shape.mapping(facts, "households")
-    near = set(shape.texts(facts, "in_grid"))
+    in_grid = set(shape.texts(facts, "in_grid"))
     if not tiers or len(tiers) > MOST_CODES or any(tier not in seat_rules.TIERS for tier in tiers.values()):
         raise shape.Malformed("tiers")
     return {
-        code: Standing(code, tier, code in near, shape.text(households, code)) for code, tier in tiers.items()
+        code: Standing(code, tier, code in in_grid, shape.text(households, code))
+        for code, tier in tiers.items()
     }
 
 
-def _seated(entry: Entry, known: Known | None) -> Iterator[ReportLine]:
+def _seated(entry: Entry, state: Known | None) -> Iterator[ReportLine]:
     """Check an entry's list of supervisors against a repeat of the seating rules."""
-    if known is None or not known.drawn:
+    if state is None or not state.drawn:
         yield report_unchecked(entry.where, "not_prepared")
         return
-    office, left, passed = (
+    in_office, left_office, passed_over = (
         set(shape.texts(entry.facts, key)) for key in ("in_office", "left_office", "passed_over")
     )
-    kept = known.office - left
-    waiting = [one for code, one in known.drawn.items() if code not in kept | left | passed]
-    beside = [one for code, one in known.drawn.items() if code in kept]
-    taken = seat_rules.seated(waiting, beside, max(0, known.places - len(kept)))
-    if office != kept | {str(one.who) for one in taken}:
-        of_untold_lot = known.untold and not office <= known.drawn.keys()
-        unsure = of_untold_lot or "supervision.seats" in known.untold
+    staying = state.office - left_office
+    waiting = [
+        candidate
+        for code, candidate in state.drawn.items()
+        if code not in staying | left_office | passed_over
+    ]
+    incumbents = [candidate for code, candidate in state.drawn.items() if code in staying]
+    newly_seated = seat_rules.seated(waiting, incumbents, max(0, state.places - len(staying)))
+    if in_office != staying | {str(candidate.who) for candidate in newly_seated}:
+        from_redacted_draw = state.untold and not in_office <= state.drawn.keys()
+        is_uncertain = from_redacted_draw or "supervision.seats" in state.untold
         yield (
-            report_unchecked(entry.where, "rests_withheld") if unsure else fault(entry.where, "seated_other")
+            report_unchecked(entry.where, "rests_withheld")
+            if is_uncertain
+            else fault(entry.where, "seated_other")
         )
-    known.untold.discard("supervision.seats")
-    known.office = office
+    state.untold.discard("supervision.seats")
+    state.office = in_office
     yield Checked(1)

@@ -69,16 +69,16 @@ def _of_log(case: Case, log: Log) -> Iterator[ReportLine]:
     if log.head is None or not keys:
         return  # already reported
     try:
-        opened = note.open_note(raw, keys)
+        signed_note = note.open_note(raw, keys)
     except note.BadNote:
         yield fault(where, "bad_signature")
         return
     # anyone can list extra keys, so retain only those that signed
-    log.keys = [key.public for key in keys if key in opened.keys]
-    if any(name != log.head.origin for name in opened.verified):
+    log.keys = [key.public for key in keys if key in signed_note.keys]
+    if any(name != log.head.origin for name in signed_note.verified):
         yield fault(where, "other_origin", origin=log.head.origin)
-    yield Checked(len(opened.verified))
-    yield from _cosignatures(case, log, opened)
+    yield Checked(len(signed_note.verified))
+    yield from _cosignatures(case, log, signed_note)
 
 
 def _keys(case: Case, log: Log) -> Generator[ReportLine, None, list[note.Verifier]]:
@@ -102,32 +102,36 @@ def _keys(case: Case, log: Log) -> Generator[ReportLine, None, list[note.Verifie
     return keys
 
 
-def _cosignatures(case: Case, log: Log, opened: note.Note) -> Iterator[ReportLine]:
+def _cosignatures(case: Case, log: Log, signed_note: note.Note) -> Iterator[ReportLine]:
     """Verify the witness cosignatures in the checkpoint note and in the file next to the bundle."""
-    own = {key.key_hash for key in opened.keys}
-    lines = [one.line for one in opened.signatures if one.key_hash not in own]
-    given = case.cosignatures if log.id == list(case.logs)[-1] else None  # the file belongs to the newest log
-    where = f"{case.record.name}.cosignatures" if given is not None else ""
-    beside = (given or b"").decode("utf-8-sig", "replace").splitlines()
-    lines += [line + "\n" for line in beside if line.startswith("\u2014 ")]
+    log_key_hashes = {key.key_hash for key in signed_note.keys}
+    lines = [sig.line for sig in signed_note.signatures if sig.key_hash not in log_key_hashes]
+    sidecar = (
+        case.cosignatures if log.id == list(case.logs)[-1] else None
+    )  # the file belongs to the newest log
+    where = f"{case.record.name}.cosignatures" if sidecar is not None else ""
+    sidecar_lines = (sidecar or b"").decode("utf-8-sig", "replace").splitlines()
+    lines += [line + "\n" for line in sidecar_lines if line.startswith("\u2014 ")]
     witnesses = yield from _witnesses(case)
     for line in dict.fromkeys(lines):
-        for said in _cosigned(where or case.record.where(log.id, "checkpoint"), line, opened.text, witnesses):
-            log.witnessed |= isinstance(said, Checked)
-            yield said
+        for result in _cosigned(
+            where or case.record.where(log.id, "checkpoint"), line, signed_note.text, witnesses
+        ):
+            log.witnessed |= isinstance(result, Checked)
+            yield result
 
 
 def _witnesses(case: Case) -> Generator[ReportLine, None, list[cosignature.Verifier]]:
     """Parse and return the witness keys that the user supplied, yielding a fault for each invalid one."""
     from micro_projects.kernel.tlog import cosignature, note
 
-    found = list[cosignature.Verifier]()
+    verifiers = list[cosignature.Verifier]()
     for line in case.witnesses:
         try:
-            found.append(cosignature.parse_key(line))
+            verifiers.append(cosignature.parse_key(line))
         except note.BadNote:
             yield fault(line, "bad_witness_key")
-    return found
+    return verifiers
 
 
 def _cosigned(
@@ -137,17 +141,17 @@ def _cosigned(
     from micro_projects.kernel.tlog import cosignature, note
 
     try:
-        one = note.parse_signature(line.removesuffix("\n"))
+        sig = note.parse_signature(line.removesuffix("\n"))
     except note.BadNote:
         yield fault(where, "bad_cosignature", witness=line[:40])
         return
-    if all((w.name, w.key_hash) != (one.name, one.key_hash) for w in witnesses):
-        yield report_unchecked(where, "unknown_witness", witness=one.name)
+    if all((witness.name, witness.key_hash) != (sig.name, sig.key_hash) for witness in witnesses):
+        yield report_unchecked(where, "unknown_witness", witness=sig.name)
         return
     try:
-        _, at = cosignature.verify(line, text, witnesses)
-        datetime.fromtimestamp(at, UTC)
+        _, timestamp = cosignature.verify(line, text, witnesses)
+        datetime.fromtimestamp(timestamp, UTC)
     except (note.BadNote, OverflowError, ValueError, OSError):
-        yield fault(where, "bad_cosignature", witness=one.name)
+        yield fault(where, "bad_cosignature", witness=sig.name)
         return
     yield Checked(1)

@@ -52,46 +52,48 @@ _WRONG = (ArithmeticError, AttributeError, LookupError, RecursionError, TypeErro
 
 def tables(case: Case) -> Iterator[ReportLine]:
     """Regenerate and compare a bundle's data files, reporting as unchecked any that cannot be regenerated."""
-    found = case.record.files
-    if found is None:
+    bundle_files = case.record.files
+    if bundle_files is None:
         return
     for path in PROGRAMS:
-        if any(one.startswith(path) for one in found.sizes):
+        if any(file_path.startswith(path) for file_path in bundle_files.sizes):
             yield report_unchecked(path, "program_unproved")
-    for path in found.sizes:
+    for path in bundle_files.sizes:
         if not path.startswith(_OTHERS) and path not in (*PROGRAMS, "index.html", "manifest.json"):
             yield report_unchecked(path, "table_not_made")
-    paths = [path for path in found.sizes if path.startswith(FOLDER) and path not in case.doubted]
+    paths = [path for path in bundle_files.sizes if path.startswith(FOLDER) and path not in case.doubted]
     if any(where.startswith("logs/") for where in case.doubted):
         yield from (report_unchecked(path, "readable_rests") for path in paths)
         return
-    given: dict[str, bytes] = {}
+    data_files: dict[str, bytes] = {}
     for path in paths:
         try:
-            given[path.removeprefix(FOLDER)] = _FRACTION.sub(rb"\1", found.read(path))
+            data_files[path.removeprefix(FOLDER)] = _FRACTION.sub(rb"\1", bundle_files.read(path))
         except Broken as broken:
             yield broken.fault
-    data = _dataset(case, given)
-    if any(path.startswith("verifier/") for path in found.sizes):  # the bundle was made by the application
-        there = found.sizes.keys() | case.doubted
-        yield from (report_unchecked(path, "left_out") for path in _lacking(data, there))
-    earlier = _as_earlier(data) if data else ()
-    for name, body in sorted(given.items()):
+    data = _dataset(case, data_files)
+    if any(
+        path.startswith("verifier/") for path in bundle_files.sizes
+    ):  # the bundle was made by the application
+        present_paths = bundle_files.sizes.keys() | case.doubted
+        yield from (report_unchecked(path, "left_out") for path in _lacking(data, present_paths))
+    legacy_variants = _as_earlier(data) if data else ()
+    for name, body in sorted(data_files.items()):
         line = _compared(FOLDER + name, body, _made(data, name))
-        if isinstance(line, Fault) and any(_is_of(one, name, body) for one in earlier):
+        if isinstance(line, Fault) and any(_is_of(variant, name, body) for variant in legacy_variants):
             line = report_unchecked(FOLDER + name, "table_earlier")
         yield line
 
 
-def _lacking(data: Dataset | None, there: AbstractSet[str]) -> list[str]:
-    """Return the readable files that a complete bundle would have but `there` lacks.
+def _lacking(data: Dataset | None, present_paths: AbstractSet[str]) -> list[str]:
+    """Return the readable files that a complete bundle would have but `present_paths` lacks.
 
     A proposal that never became a project has no data files.
     """
-    paths = [path for path in ("check.html", "index.html") if path not in there]
+    paths = [path for path in ("check.html", "index.html") if path not in present_paths]
     with suppress(*_WRONG):
         if data and (not data.only or data.only in data.lives):
-            absent = (name for name in making.names(data) if FOLDER + name not in there)
+            absent = (name for name in making.names(data) if FOLDER + name not in present_paths)
             paths += [FOLDER + name for name in absent if _made(data, name) is not None]
     return paths
 
@@ -114,8 +116,8 @@ def _as_earlier(data: Dataset) -> tuple[Dataset, ...]:
 
 def _is_of(data: Dataset, name: str, body: bytes) -> bool:
     """Return whether regenerating the file `name` from `data` agrees with `body`."""
-    made = _made(data, name)
-    return made is not None and not isinstance(_compared(FOLDER + name, body, made), Fault)
+    regenerated = _made(data, name)
+    return regenerated is not None and not isinstance(_compared(FOLDER + name, body, regenerated), Fault)
 
 
 def _made(data: Dataset | None, name: str) -> bytes | None:
@@ -126,19 +128,23 @@ def _made(data: Dataset | None, name: str) -> bytes | None:
         return None
 
 
-def _dataset(case: Case, given: Mapping[str, bytes]) -> Dataset | None:
+def _dataset(case: Case, data_files: Mapping[str, bytes]) -> Dataset | None:
     """Build the open data `Dataset` from the bundle's verified entries; None if they are absent or malformed."""
-    of = case.manifest["of"] if case.manifest else ""
+    scope = case.manifest["of"] if case.manifest else ""
     try:
-        told = [
+        disclosures = [
             _disclosure(entry, parts)
             for log in case.logs.values()
             for entry, parts in log.told
-            if entry.subject and not is_other_batch(of, entry.kind, entry.subject)
+            if entry.subject and not is_other_batch(scope, entry.kind, entry.subject)
         ]
-        titles = _titles(given)
-        told = [_called(one, titles.get(one.about, "")) for one in told]
-        return Dataset(_where(of, given), told, "" if "/" in of else of) if told else None
+        titles = _titles(data_files)
+        disclosures = [_called(disclosure, titles.get(disclosure.about, "")) for disclosure in disclosures]
+        return (
+            Dataset(_where(scope, data_files), disclosures, "" if "/" in scope else scope)
+            if disclosures
+            else None
+        )
     except _WRONG:
         return None
 
@@ -161,71 +167,73 @@ def _disclosure(entry: Entry, parts: Mapping[str, bytes]) -> Disclosure:
     )
 
 
-def _titles(given: Mapping[str, bytes]) -> dict[str, str]:
+def _titles(data_files: Mapping[str, bytes]) -> dict[str, str]:
     """Return the proposal titles used in the bundle's tables, by code."""
-    called: dict[str, str] = {}
+    titles: dict[str, str] = {}
     for name in ("projects.csv", "proposals.csv"):
-        for row in _rows(given.get(name, b"")):
-            called[str(row.get("code"))] = str(row.get("title") or "")
-    return called
+        for row in _rows(data_files.get(name, b"")):
+            titles[str(row.get("code"))] = str(row.get("title") or "")
+    return titles
 
 
-def _called(told: Disclosure, title: str) -> Disclosure:
+def _called(disclosure: Disclosure, title: str) -> Disclosure:
     """Return the log entry with its proposal's `title` attached if its signed summary contains that title,
     otherwise unchanged.
     """
-    return replace(told, named={"title": title}) if title and title in told.text else told
+    return replace(disclosure, named={"title": title}) if title and title in disclosure.text else disclosure
 
 
-def _where(of: str, given: Mapping[str, bytes]) -> Where:
+def _where(scope: str, data_files: Mapping[str, bytes]) -> Where:
     """Return the community, year, office and base URL needed to regenerate the open data of the evidence bundle for
-    `of`.
+    `scope`.
 
-    Area names and the base URL are not in the log, so they are read from the bundle's data files in `given`.
+    Area names and the base URL are not in the log, so they are read from the bundle's data files in `data_files`.
     """
-    every = b"\n".join(
-        given[name] for name in sorted(given) if name.endswith((".json", ".atom", ".ics"))
+    all_text = b"\n".join(
+        data_files[name] for name in sorted(data_files) if name.endswith((".json", ".atom", ".ics"))
     ).decode()
 
-    def said(pattern: str) -> str:
+    def extract_value(pattern: str) -> str:
         """Return the JSON-unescaped first group of `pattern` in the bundle's data files, or an empty string if it
         does not match.
         """
-        found = re.search(pattern, every)
-        return json.loads(f'"{found[1]}"') if found else ""
+        match = re.search(pattern, all_text)
+        return json.loads(f'"{match[1]}"') if match else ""
 
-    place, _, year = of.partition("/")
+    place, _, year = scope.partition("/")
     if not year:
-        *parts, year, _number = of.split("-")
+        *parts, year, _number = scope.split("-")
         place = "-".join(parts)
     budget_year, batch = split_slug(year)
     return Where(
         place,
-        unescape(said(r"<title>([^<\n]*)公示</title>") or said(r"X-WR-CALNAME:([^\r\n]*)公示期")),
+        unescape(
+            extract_value(r"<title>([^<\n]*)公示</title>") or extract_value(r"X-WR-CALNAME:([^\r\n]*)公示期")
+        ),
         "",
-        said(r'"id": "CN-PLACE-([^"]*)"'),
-        said(r'"publisher": \{"name": "([^"]*)"'),
+        extract_value(r'"id": "CN-PLACE-([^"]*)"'),
+        extract_value(r'"publisher": \{"name": "([^"]*)"'),
         budget_year,
-        said(r'"dictionary": "([^"]*)/open-data/dictionary.json"'),
+        extract_value(r'"dictionary": "([^"]*)/open-data/dictionary.json"'),
         batch,
     )
 
 
-def _compared(path: str, given: bytes, made: bytes | None) -> ReportLine:
+def _compared(path: str, bundled: bytes, regenerated: bytes | None) -> ReportLine:
     """Compare a bundle's data file with the regenerated one and return the report line."""
-    if made is None:
+    if regenerated is None:
         return report_unchecked(path, "table_not_made")
-    if given == made:
+    if bundled == regenerated:
         return Checked(1)
     try:
-        one, other = _value(path, given), _value(path, made)
+        actual, recomputed = _value(path, bundled), _value(path, regenerated)
     except _WRONG:
         return fault(path, "malformed", key=path.rpartition(".")[2])
-    found = next(_differences(one, other, ""), None)
-    if found is not None and not path.endswith(DESCRIBED):
-        place, said, right = found
-        return fault(path, "table_other", place=place, said=said, right=right)
-    return report_unchecked(path, "table_shape", what=_shape(one, other))
+    difference = next(_differences(actual, recomputed, ""), None)
+    if difference is not None and not path.endswith(DESCRIBED):
+        location, stated, expected = difference
+        return fault(path, "table_other", place=location, said=stated, right=expected)
+    return report_unchecked(path, "table_shape", what=_shape(actual, recomputed))
 
 
 def _value(path: str, body: bytes) -> Any:
@@ -239,31 +247,33 @@ def _value(path: str, body: bytes) -> Any:
 
 def _rows(body: bytes) -> list[dict[str, Any]]:
     """Parse CSV into dicts with cell escaping removed, since releases differ in what they escape."""
-    read = csv.DictReader(io.StringIO(body.decode("utf-8-sig"), newline=""))
+    reader = csv.DictReader(io.StringIO(body.decode("utf-8-sig"), newline=""))
     return [
         {name: restored(cell) if isinstance(cell, str) else cell for name, cell in row.items()}
-        for row in read
+        for row in reader
     ]
 
 
-def _differences(said: Any, right: Any, at: str) -> Iterator[tuple[str, str, str]]:
+def _differences(stated: Any, expected: Any, path: str) -> Iterator[tuple[str, str, str]]:
     """Yield (path, stated, expected) for each difference between two JSON values, ignoring keys only one has."""
-    if isinstance(said, dict) and isinstance(right, dict):
-        for key in said.keys() & right.keys():
-            if key == "roles" and set(said[key]) <= set(right[key]):
+    if isinstance(stated, dict) and isinstance(expected, dict):
+        for key in stated.keys() & expected.keys():
+            if key == "roles" and set(stated[key]) <= set(expected[key]):
                 continue  # older releases did not repeat a party's earlier roles
-            yield from _differences(said[key], right[key], f"{at} {key}".strip())
-    elif isinstance(said, list) and isinstance(right, list):
-        if len(said) != len(right):
-            yield at or "rows", str(len(said)), str(len(right))
-        for number, (one, other) in enumerate(zip(said, right, strict=False), 1):
-            yield from _differences(one, other, f"{at} {number}".strip())
-    elif said != right:
-        yield at, str(said), str(right)
+            yield from _differences(stated[key], expected[key], f"{path} {key}".strip())
+    elif isinstance(stated, list) and isinstance(expected, list):
+        if len(stated) != len(expected):
+            yield path or "rows", str(len(stated)), str(len(expected))
+        for number, (stated_item, expected_item) in enumerate(zip(stated, expected, strict=False), 1):
+            yield from _differences(stated_item, expected_item, f"{path} {number}".strip())
+    elif stated != expected:
+        yield path, str(stated), str(expected)
 
 
-def _shape(given: Any, made: Any) -> str:
+def _shape(bundled: Any, regenerated: Any) -> str:
     """Return the names of the columns that only one of two tables has, for the report."""
-    heads = [one[0] if isinstance(one, list) and one else one for one in (given, made)]
-    keys = [set(head) if isinstance(head, dict) else set() for head in heads]
+    first_rows = [
+        table[0] if isinstance(table, list) and table else table for table in (bundled, regenerated)
+    ]
+    keys = [set(first_row) if isinstance(first_row, dict) else set() for first_row in first_rows]
     return ", ".join(sorted(map(str, keys[0] ^ keys[1])))[:200] or "—"

@@ -34,17 +34,17 @@ def tally(case: Case) -> Iterator[ReportLine]:
     """Recount every voting round and report any difference from the published result."""
     rounds: dict[str, _Round] = {}
 
-    def look(entry: Entry) -> Iterator[ReportLine]:
+    def collect_entry(entry: Entry) -> Iterator[ReportLine]:
         """File one log entry under its voting round for the later recount, and return any faults in it."""
         return _collect(entry, rounds)
 
-    yield from check_each_entry(case, look, "round.", "notice.D3", "lot.drawn")
-    for code, found in sorted(rounds.items()):
+    yield from check_each_entry(case, collect_entry, "round.", "notice.D3", "lot.drawn")
+    for code, entries in sorted(rounds.items()):
         try:
-            yield from _recount(code, found)
-        except shape.Malformed as wrong:
-            entry = found.result or found.counted or found.frozen
-            yield fault(entry.where if entry else code[:64], "malformed", key=wrong.key[:64])
+            yield from _recount(code, entries)
+        except shape.Malformed as error:
+            entry = entries.result or entries.counted or entries.frozen
+            yield fault(entry.where if entry else code[:64], "malformed", key=error.key[:64])
 
 
 def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
@@ -52,35 +52,37 @@ def _collect(entry: Entry, rounds: dict[str, _Round]) -> Iterator[ReportLine]:
     facts = entry.facts
     assert facts is not None
     if entry.kind == "lot.drawn":
-        found = rounds.get(entry.code)
-        if found is not None:
+        entries = rounds.get(entry.code)
+        if entries is not None:
             order = shape.texts(facts, "order")
-            found.lots["\n".join(sorted(order))] = order
+            entries.lots["\n".join(sorted(order))] = order
         return
     if "round" not in facts:
         return
-    found = rounds.setdefault(shape.text(facts, "round"), _Round())
+    entries = rounds.setdefault(shape.text(facts, "round"), _Round())
     if entry.kind == "round.frozen":
-        found.frozen = entry
-        right = canonical.sha256_of({k: v for k, v in facts.items() if k not in _NOT_FROZEN}).hex()
-        if shape.text(facts, "hash") != right:
+        entries.frozen = entry
+        expected = canonical.sha256_of(
+            {key: value for key, value in facts.items() if key not in _NOT_FROZEN}
+        ).hex()
+        if shape.text(facts, "hash") != expected:
             yield fault(entry.where, "frozen_hash")
     elif entry.kind == "round.counted":
-        found.counted = entry
+        entries.counted = entry
     elif entry.kind == "round.adopted":
-        found.adopted = entry
+        entries.adopted = entry
     elif entry.kind == "round.tie":
-        found.tie = shape.mapping(facts, "codes")
+        entries.tie = shape.mapping(facts, "codes")
     elif entry.kind == "notice.D3":
-        found.result = entry
+        entries.result = entry
 
 
-def _recount(code: str, found: _Round) -> Iterator[ReportLine]:
+def _recount(code: str, entries: _Round) -> Iterator[ReportLine]:
     """Recount one round and compare the result, or report why it cannot be recounted."""
-    if found.counted is None and found.result is None:
+    if entries.counted is None and entries.result is None:
         return  # still running or void, so no result to check
-    frozen = found.frozen
-    last = found.result or found.counted
+    frozen = entries.frozen
+    last = entries.result or entries.counted
     assert last is not None
     if frozen is None:
         yield report_unchecked(last.where, "not_frozen", round=code[:64])
@@ -89,71 +91,80 @@ def _recount(code: str, found: _Round) -> Iterator[ReportLine]:
     if shape.text(facts, "resolve_by") != "residents":
         yield report_unchecked(last.where, "by_council", round=code[:64])
         return
-    if found.result is None or found.result.records is None:
+    if entries.result is None or entries.result.records is None:
         left_to_council = (last.facts or {}).get("resolve_by") == "council"
         yield report_unchecked(last.where, "by_council" if left_to_council else "no_records", round=code[:64])
         return
-    ballots, problem = ballots_of(found.result.records, facts)
+    ballots, problem = ballots_of(entries.result.records, facts)
     if problem:
-        yield fault(found.result.where, problem, round=code[:64])
+        yield fault(entries.result.where, problem, round=code[:64])
         return
     try:
-        result = count_again(facts, ballots, _ties(found))
+        result = count_again(facts, ballots, _ties(entries))
     except (Refused, ValueError):
         raise shape.Malformed("projects") from None
     if result.needs_lot:
         yield report_unchecked(last.where, "tie_not_drawn", round=code[:64])
         return
-    yield from _compare(code, found, result, least_score(facts, len(ballots)))
+    yield from _compare(code, entries, result, least_score(facts, len(ballots)))
     yield Checked(1)
 
 
-def _ties(found: _Round) -> dict[str, int] | None:
+def _ties(entries: _Round) -> dict[str, int] | None:
     """Return a voting round's tie-break ranks by project code; None if there was no tie, and empty if its random
     draw is missing.
     """
-    if found.tie is None:
+    if entries.tie is None:
         return None
-    order = found.lots.get("\n".join(sorted(found.tie)), [])
-    return {shape.text(found.tie, drawn): rank for rank, drawn in enumerate(order, 1)}
+    order = entries.lots.get("\n".join(sorted(entries.tie)), [])
+    return {shape.text(entries.tie, draw_code): rank for rank, draw_code in enumerate(order, 1)}
 
 
-def _compare(code: str, found: _Round, right: Result, least: int | None) -> Iterator[ReportLine]:
-    """Compare every published figure about a round's result with the recount `right`."""
-    if found.counted is not None:
-        facts, where = found.counted.facts, found.counted.where
-        told = shape.mapping(facts, "result")
-        yield from _same(where, code, "ballots", shape.number(facts, "ballots"), right.ballots)
-        for what in ("order", "votes", "spent", *(["scores"] if "scores" in told else [])):
-            yield from _same(where, code, what, told.get(what), getattr(right, what))
-        yield from _same(where, code, "winners", told.get("winners"), right.winners)
+def _compare(code: str, entries: _Round, expected: Result, min_score: int | None) -> Iterator[ReportLine]:
+    """Compare every published figure about a round's result with the recount `expected`."""
+    if entries.counted is not None:
+        facts, where = entries.counted.facts, entries.counted.where
+        result = shape.mapping(facts, "result")
+        yield from _same(where, code, "ballots", shape.number(facts, "ballots"), expected.ballots)
+        for field_name in ("order", "votes", "spent", *(["scores"] if "scores" in result else [])):
+            yield from _same(where, code, field_name, result.get(field_name), getattr(expected, field_name))
+        yield from _same(where, code, "winners", result.get("winners"), expected.winners)
         score = shape.mapping(facts, "least").get("score")
-        if least is not None or score is not None:
-            yield from _same(where, code, "least", score, None if least is None else str(least))
-    if found.adopted is not None:
-        facts, where = found.adopted.facts, found.adopted.where
-        yield from _same(where, code, "winners", shape.number(facts, "winners"), len(right.winners))
-        yield from _same(where, code, "spent", shape.number(facts, "spent"), right.spent)
-    assert found.result is not None and found.frozen is not None and found.frozen.facts is not None
-    facts, where = found.result.facts, found.result.where
-    yield from _same(where, code, "ballots", facts and facts.get("ballots"), right.ballots)
+        if min_score is not None or score is not None:
+            yield from _same(where, code, "least", score, None if min_score is None else str(min_score))
+    if entries.adopted is not None:
+        facts, where = entries.adopted.facts, entries.adopted.where
+        yield from _same(where, code, "winners", shape.number(facts, "winners"), len(expected.winners))
+        yield from _same(where, code, "spent", shape.number(facts, "spent"), expected.spent)
+    assert entries.result is not None and entries.frozen is not None and entries.frozen.facts is not None
+    facts, where = entries.result.facts, entries.result.where
+    yield from _same(where, code, "ballots", facts and facts.get("ballots"), expected.ballots)
     yield from _same(
-        where, code, "frozen_hash", facts and facts.get("frozen_hash"), found.frozen.facts.get("hash")
+        where, code, "frozen_hash", facts and facts.get("frozen_hash"), entries.frozen.facts.get("hash")
     )
     lines = {shape.text(line, "code"): line for line in shape.get_list(facts, "projects")}
-    yield from _same(where, code, "projects", sorted(lines), sorted(right.votes))
+    yield from _same(where, code, "projects", sorted(lines), sorted(expected.votes))
     for project, line in lines.items():
-        said = (line.get("votes"), line.get("funded"), line.get("cost"))
-        again = (right.votes.get(project), project in right.winners, right.costs.get(project))
-        yield from _same(where, code, project[:40], list(said), list(again))
+        published = (line.get("votes"), line.get("funded"), line.get("cost"))
+        recounted = (expected.votes.get(project), project in expected.winners, expected.costs.get(project))
+        yield from _same(where, code, project[:40], list(published), list(recounted))
         if "score" in line:
-            yield from _same(where, code, project[:40], line["score"], right.scores.get(project))
+            yield from _same(where, code, project[:40], line["score"], expected.scores.get(project))
 
 
-def _same(where: str, code: str, what: str, said: object, right: object) -> Iterator[ReportLine]:
-    """Yield a fault if the published figure `said` differs from the recounted `right`."""
-    if said != right:
-        yield fault(where, "tally_other", round=code[:64], what=what, said=_short(said), right=_short(right))
+def _same(
+    where: str, code: str, field_name: str, published: object, expected: object
+) -> Iterator[ReportLine]:
+    """Yield a fault if the published figure `published` differs from the recounted `expected`."""
+    if published != expected:
+        yield fault(
+            where,
+            "tally_other",
+            round=code[:64],
+            what=field_name,
+            said=_short(published),
+            right=_short(expected),
+        )
 
 
 def _short(value: object) -> str:

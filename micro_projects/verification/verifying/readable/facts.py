@@ -81,7 +81,10 @@ class FactRenderer:
         if isinstance(value, list):
             return "、".join(self.format_value(key, item) for item in value)
         if isinstance(value, dict):
-            return "、".join(f"{self._find_label(k)} {self.format_value(k, value[k])}" for k in sorted(value))
+            return "、".join(
+                f"{self._find_label(item_key)} {self.format_value(item_key, value[item_key])}"
+                for item_key in sorted(value)
+            )
         if isinstance(value, bool):
             fallback = "是" if value else "否"
             return self.vocabulary.get(f"boolean:{self.parent}:{value}", fallback)

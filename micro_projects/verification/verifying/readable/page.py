@@ -66,8 +66,8 @@ def read_revision(page: bytes) -> int | None:
     """Return the vocabulary revision stated in an evidence bundle's `index.html`; None for an older page that
     states none.
     """
-    found = _REVISION.search(page, 0, 1024)
-    return int(found[1]) if found else None
+    match = _REVISION.search(page, 0, 1024)
+    return int(match[1]) if match else None
 
 
 def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
@@ -78,11 +78,17 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
     """
     vocabulary = load_vocabulary(revision)
     project = "" if "/" in scope else scope
-    every = [_read_form(log.code, form) for log in logs for form in log.forms]
-    own = [one for one in every if not is_other_batch(scope, one.kind, one.subject)]
-    history = [one for one in own if _is_history(one, project)]
+    disclosures = [_read_form(log.code, form) for log in logs for form in log.forms]
+    in_batch = [
+        disclosure
+        for disclosure in disclosures
+        if not is_other_batch(scope, disclosure.kind, disclosure.subject)
+    ]
+    history = [disclosure for disclosure in in_batch if _is_history(disclosure, project)]
     background = [
-        one for one in every if is_other_batch(scope, one.kind, one.subject) or not _is_history(one, project)
+        disclosure
+        for disclosure in disclosures
+        if is_other_batch(scope, disclosure.kind, disclosure.subject) or not _is_history(disclosure, project)
     ]
     place, _, slug = scope.partition("/")
     year, _, batch = slug.partition("B")
@@ -90,14 +96,14 @@ def render_page(scope: str, logs: Sequence[SignedLog], revision: int) -> bytes:
     page = Template(TEMPLATE.read_text(encoding="utf-8")).substitute(
         revision=revision,
         title=escape(
-            f"{project} {_find_title(every, project)}" if project else f"{place} {period}民生微实事"
+            f"{project} {_find_title(disclosures, project)}" if project else f"{place} {period}民生微实事"
         ),
         count=len(history),
-        history="\n".join(_render_step(one, vocabulary) for one in history),
-        notices=_render_notices(every, vocabulary),
-        postings=_render_postings(own, vocabulary),
-        objections=_render_objections(every),
-        redactions=_render_list([one for one in every if one.kind == "redaction"])
+        history="\n".join(_render_step(disclosure, vocabulary) for disclosure in history),
+        notices=_render_notices(disclosures, vocabulary),
+        postings=_render_postings(in_batch, vocabulary),
+        objections=_render_objections(disclosures),
+        redactions=_render_list([disclosure for disclosure in disclosures if disclosure.kind == "redaction"])
         or "<p>没有遮盖的内容。</p>",
         checkpoints="\n".join(_render_checkpoint(log) for log in logs),
         background=_render_list(background) or "<p>无。</p>",
@@ -127,22 +133,22 @@ def _read_form(log: str, form: Mapping[str, Any]) -> _Disclosure:
     )
 
 
-def _is_history(one: _Disclosure, project: str) -> bool:
+def _is_history(disclosure: _Disclosure, project: str) -> bool:
     """Return whether an entry belongs in the timeline of `project` (empty for a cycle) rather than the background."""
-    subject_kind, _, code = one.subject.partition(":")
+    subject_kind, _, code = disclosure.subject.partition(":")
     if project and subject_kind in ("proposal", "project"):
         return f"{code}-".startswith(f"{project}-")
-    return not one.kind.startswith(_BACKGROUND_KINDS)
+    return not disclosure.kind.startswith(_BACKGROUND_KINDS)
 
 
-def _find_title(every: Sequence[_Disclosure], project: str) -> str:
+def _find_title(disclosures: Sequence[_Disclosure], project: str) -> str:
     """Return the project's title as last disclosed, on its own or in a notice's list of proposals."""
-    for one in reversed(every):
-        listed = one.facts.get("proposals")
-        rows = [row for row in listed if isinstance(row, dict)] if isinstance(listed, list) else []
+    for disclosure in reversed(disclosures):
+        proposals = disclosure.facts.get("proposals")
+        rows = [row for row in proposals if isinstance(row, dict)] if isinstance(proposals, list) else []
         records: list[Mapping[str, Any]] = [row for row in rows if row.get("proposal") == project]
-        if one.subject.partition(":")[2] == project:
-            records.append(one.facts)
+        if disclosure.subject.partition(":")[2] == project:
+            records.append(disclosure.facts)
         for record in records:
             text = record.get("text")
             if title := record.get("title") or (text.get("title") if isinstance(text, dict) else None):
@@ -150,42 +156,42 @@ def _find_title(every: Sequence[_Disclosure], project: str) -> str:
     return ""
 
 
-def _name_kind(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
+def _name_kind(disclosure: _Disclosure, vocabulary: Mapping[str, str]) -> str:
     """Return the HTML-escaped name of an entry's kind."""
-    return escape(vocabulary.get(f"kind:{one.kind}", one.kind))
+    return escape(vocabulary.get(f"kind:{disclosure.kind}", disclosure.kind))
 
 
-def _render_step(one: _Disclosure, vocabulary: Mapping[str, str]) -> str:
+def _render_step(disclosure: _Disclosure, vocabulary: Mapping[str, str]) -> str:
     """Return the HTML timeline item for an entry, with its summary, files and facts."""
-    code = escape(one.subject.partition(":")[2])
-    byline = [format_instant(one.issued_at), _name_kind(one, vocabulary), code, one.link]
-    html = f'<p class="soft">{" · ".join(filter(None, byline))}</p>\n<p>{escape(one.sentence)}</p>'
-    for name, media in one.files.items():
-        path = escape(f"logs/{one.log}/parts/{one.index}/{name}")
+    code = escape(disclosure.subject.partition(":")[2])
+    byline = [format_instant(disclosure.issued_at), _name_kind(disclosure, vocabulary), code, disclosure.link]
+    html = f'<p class="soft">{" · ".join(filter(None, byline))}</p>\n<p>{escape(disclosure.sentence)}</p>'
+    for name, media in disclosure.files.items():
+        path = escape(f"logs/{disclosure.log}/parts/{disclosure.index}/{name}")
         if media.startswith("image/"):
             html += f'<img src="{path}" alt="{escape(format_part_name(name, vocabulary))}">'
         else:
             html += f'<p class="soft"><a href="{path}">{escape(name)}</a></p>'
-    if one.redacted:
-        names = "、".join(format_part_name(name, vocabulary) for name in one.redacted)
+    if disclosure.redacted:
+        names = "、".join(format_part_name(name, vocabulary) for name in disclosure.redacted)
         html += f'<p class="soft">已遮盖：{escape(names)}</p>'
-    facts = {key: value for key, value in one.facts.items() if key not in _SHOWN_ELSEWHERE}
-    if details := FactRenderer(vocabulary, one.kind).render_record(facts):
+    facts = {key: value for key, value in disclosure.facts.items() if key not in _SHOWN_ELSEWHERE}
+    if details := FactRenderer(vocabulary, disclosure.kind).render_record(facts):
         html += f"<details><summary>详细内容</summary>{details}</details>"
     return f"<li>{html}</li>"
 
 
-def _render_notices(every: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
+def _render_notices(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
     """Return the HTML table of the notices among the entries, with their periods."""
     rows = []
-    for one in every:
-        period = one.facts.get("period")
-        if one.kind.startswith("notice.") and isinstance(period, dict):
+    for disclosure in disclosures:
+        period = disclosure.facts.get("period")
+        if disclosure.kind.startswith("notice.") and isinstance(period, dict):
             ends = period.get("ends_at")
             rows.append(
                 [
-                    f"{_name_kind(one, vocabulary)} {escape(str(one.facts.get('notice', '')))}<br>{one.link}",
-                    format_instant(one.issued_at),
+                    f"{_name_kind(disclosure, vocabulary)} {escape(str(disclosure.facts.get('notice', '')))}<br>{disclosure.link}",
+                    format_instant(disclosure.issued_at),
                     escape(str(period.get("days") or "没有公示期")),
                     format_instant(datetime.fromisoformat(ends), is_deadline=True) if ends else "",
                 ]
@@ -193,39 +199,43 @@ def _render_notices(every: Sequence[_Disclosure], vocabulary: Mapping[str, str])
     return render_table(("公示", "发布时间", "工作日", "截止时间"), rows) if rows else "<p>暂无公示。</p>"
 
 
-def _render_postings(every: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
+def _render_postings(disclosures: Sequence[_Disclosure], vocabulary: Mapping[str, str]) -> str:
     """Return the HTML table of the ledger postings in the entries, in number order."""
     rows: dict[int, list[str]] = {}
-    for one in every:
-        listed = one.facts.get("postings")
-        if not one.kind.startswith("money.") or not isinstance(listed, list):
+    for disclosure in disclosures:
+        postings = disclosure.facts.get("postings")
+        if not disclosure.kind.startswith("money.") or not isinstance(postings, list):
             continue
-        for posting in listed:
+        for posting in postings:
             accounts = [
                 escape(vocabulary.get(f"code:from:{posting[end]}", posting[end])) for end in ("from", "to")
             ]
             number, amount = int(posting["number"]), format_money(posting["fen"])
-            rows.setdefault(number, [str(number), format_instant(one.issued_at), *accounts, amount, one.link])
+            rows.setdefault(
+                number,
+                [str(number), format_instant(disclosure.issued_at), *accounts, amount, disclosure.link],
+            )
     headings = ("序号", "日期", "转出科目", "转入科目", "金额", "公开记录")
     return (
         render_table(headings, [rows[number] for number in sorted(rows)]) if rows else "<p>暂无资金记录。</p>"
     )
 
 
-def _render_objections(every: Sequence[_Disclosure]) -> str:
+def _render_objections(disclosures: Sequence[_Disclosure]) -> str:
     """Return HTML that lists each objection's entries under its code."""
     by_code: dict[str, list[_Disclosure]] = {}
-    for one in every:
-        if one.kind.startswith("objection.") and one.facts:
-            by_code.setdefault(str(one.facts.get("objection", "")), []).append(one)
+    for disclosure in disclosures:
+        if disclosure.kind.startswith("objection.") and disclosure.facts:
+            by_code.setdefault(str(disclosure.facts.get("objection", "")), []).append(disclosure)
     sections = [f"<h3>{escape(code)}</h3>{_render_list(steps)}" for code, steps in by_code.items()]
     return "\n".join(sections) or "<p>没有收到异议。</p>"
 
 
-def _render_list(listed: Sequence[_Disclosure]) -> str:
+def _render_list(disclosures: Sequence[_Disclosure]) -> str:
     """Return an HTML list of the entries' times, summaries and links; empty if there are none."""
     items = [
-        f"<li>{format_instant(one.issued_at)} {escape(one.sentence)} {one.link}</li>\n" for one in listed
+        f"<li>{format_instant(disclosure.issued_at)} {escape(disclosure.sentence)} {disclosure.link}</li>\n"
+        for disclosure in disclosures
     ]
     return f"<ul>{''.join(items)}</ul>" if items else ""
 
@@ -243,6 +253,6 @@ def _render_checkpoint(log: SignedLog) -> str:
     """Return the HTML box with a log's size, root and key fingerprints."""
     lines = [("条目数", str(log.size)), ("根值", log.root.hex())]
     lines += [("密钥指纹", _format_fingerprint(key)) for key in sorted(set(log.keys))]
-    listed = "".join(f'<div><dt>{label}</dt><dd class="hash">{value}</dd></div>' for label, value in lines)
-    body = f"<dl>{listed}</dl>" if log.size else "<p>没有签名：这本日志已经停用。</p>"
+    items = "".join(f'<div><dt>{label}</dt><dd class="hash">{value}</dd></div>' for label, value in lines)
+    body = f"<dl>{items}</dl>" if log.size else "<p>没有签名：这本日志已经停用。</p>"
     return f'<div class="box"><h3>日志 {escape(log.code)}</h3>{body}</div>'

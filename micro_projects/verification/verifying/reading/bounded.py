@@ -41,15 +41,15 @@ def answer(
 
     Raises `TooMuch` above `most` bytes and `TooLong` after `seconds`; httpx errors propagate.
     """
-    until = time.monotonic() + seconds
-    with client.stream(method, address, content=content, headers={"Accept": accept}) as told:
-        if told.status_code not in GOOD:
-            return Answer(told.status_code, told.headers.get("Location", ""), b"")
-        made = bytearray()
-        for piece in told.iter_bytes(65_536):
-            made += piece
-            if len(made) > most:
+    deadline = time.monotonic() + seconds
+    with client.stream(method, address, content=content, headers={"Accept": accept}) as response:
+        if response.status_code not in GOOD:
+            return Answer(response.status_code, response.headers.get("Location", ""), b"")
+        body = bytearray()
+        for chunk in response.iter_bytes(65_536):
+            body += chunk
+            if len(body) > most:
                 raise TooMuch
-            if time.monotonic() > until:
+            if time.monotonic() > deadline:
                 raise TooLong
-        return Answer(told.status_code, "", bytes(made))
+        return Answer(response.status_code, "", bytes(body))

@@ -35,8 +35,8 @@ class Bundle:
         self.name = files.name
         if "manifest.json" not in files.sizes:
             raise Unreadable(files.name, "no_manifest")
-        if added := min(filter(_ADDED.search, files.sizes), default=""):
-            raise Unreadable(added, "file_added")
+        if stray_path := min(filter(_ADDED.search, files.sizes), default=""):
+            raise Unreadable(stray_path, "file_added")
         self._logs = below(files.sizes, "logs/")
         if not self._logs or len(self._logs) > MOST_LOGS:
             raise Unreadable(files.name, "no_logs", most=MOST_LOGS)
@@ -52,10 +52,10 @@ class Bundle:
         for path in files.sizes:
             parts = path.split("/")
             if len(parts) == 4 and parts[0] == "logs" and parts[2] == "disclosures":
-                found = _INDEX.fullmatch(parts[3])
-                if found is None:
+                match = _INDEX.fullmatch(parts[3])
+                if match is None:
                     raise Unreadable(path, "index_name")
-                self._disclosures[parts[1]].append((int(found[1]), path))
+                self._disclosures[parts[1]].append((int(match[1]), path))
 
     @property
     def files(self) -> Files:

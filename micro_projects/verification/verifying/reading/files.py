@@ -35,7 +35,7 @@ def checked_path(path: str) -> str:
     parts = path.split("/")
     if not path or len(path) > MOST_PATH or len(parts) > MOST_DEPTH:
         raise Unreadable(path, "path_long")
-    if any(c < " " or c == "\x7f" or c in '\\:*?"<>|' for c in path) or not path.isprintable():
+    if any(char < " " or char == "\x7f" or char in '\\:*?"<>|' for char in path) or not path.isprintable():
         raise Unreadable(path, "path_signs")
     if path.startswith("/") or any(part in ("", ".", "..") for part in parts):
         raise Unreadable(path, "path_outside")

@@ -24,10 +24,10 @@ class FolderFiles:
         """
         self.name = folder.name or str(folder)
         self._folder = folder
-        census = Census(self.name)
+        inventory = Census(self.name)
         for path, size in self._walk(folder, "", 1):
-            census.add(path, size)
-        self._census = census
+            inventory.add(path, size)
+        self._census = inventory
 
     @property
     def sizes(self) -> Mapping[str, int]:
@@ -63,15 +63,15 @@ class FolderFiles:
         except OSError:
             raise Unreadable(prefix or self.name, "cannot_open") from None
         with entries:
-            for seen, entry in enumerate(entries):
-                if seen > MOST_FILES:
+            for count, entry in enumerate(entries):
+                if count > MOST_FILES:
                     raise Unreadable(self.name, "too_many_files", most=MOST_FILES)
                 path = prefix + _readable(entry.name)
-                found = entry.stat(follow_symlinks=False)
-                if stat.S_ISDIR(found.st_mode):
+                file_stat = entry.stat(follow_symlinks=False)
+                if stat.S_ISDIR(file_stat.st_mode):
                     yield from self._walk(Path(entry.path), path + "/", depth + 1)
-                elif stat.S_ISREG(found.st_mode):
-                    yield path, found.st_size
+                elif stat.S_ISREG(file_stat.st_mode):
+                    yield path, file_stat.st_size
                 else:
                     raise Unreadable(path, "link")
 

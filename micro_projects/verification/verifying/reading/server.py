@@ -55,9 +55,13 @@ def open_address(address: str) -> Record:
     try:
         if parts.path.endswith(".zip"):
             return _Fetched(site, address)
-        asked = parts.path.strip("/").split("/")
-        only = asked[1] if len(asked) >= 2 and asked[0] == "log" and LOG_NAME.fullmatch(asked[1]) else ""
-        return Server(site, only)
+        segments = parts.path.strip("/").split("/")
+        required_log = (
+            segments[1]
+            if len(segments) >= 2 and segments[0] == "log" and LOG_NAME.fullmatch(segments[1])
+            else ""
+        )
+        return Server(site, required_log)
     except BaseException:
         site.close()
         raise
@@ -73,8 +77,8 @@ class Site:
         self.base = base
         self._left = MOST_FETCHED
         # Bypass any configured proxy for local hosts.
-        trust = urlsplit(base).hostname not in _LOCAL
-        self._client = httpx.Client(timeout=TIMEOUT, follow_redirects=False, trust_env=trust)
+        trust_env = urlsplit(base).hostname not in _LOCAL
+        self._client = httpx.Client(timeout=TIMEOUT, follow_redirects=False, trust_env=trust_env)
 
     def close(self) -> None:
         """Close the HTTP connections."""
@@ -100,22 +104,22 @@ class Site:
                 raise Broken(path, "redirected")
         raise Broken(path, "redirected")
 
-    def _once(self, address: str, most: int, accept: str) -> bounded.Answer:
+    def _once(self, address: str, max_bytes: int, accept: str) -> bounded.Answer:
         """Send one GET request within the remaining byte budget. Raises `Broken` or `Unreadable` on failure."""
         try:
-            told = bounded.answer(
-                self._client, "GET", address, most=min(most, self._left), seconds=LONGEST, accept=accept
+            response = bounded.answer(
+                self._client, "GET", address, most=min(max_bytes, self._left), seconds=LONGEST, accept=accept
             )
         except bounded.TooMuch:
-            if most < self._left:
-                raise Broken(address, "file_too_large", size=f"> {most}", most=most) from None
+            if max_bytes < self._left:
+                raise Broken(address, "file_too_large", size=f"> {max_bytes}", most=max_bytes) from None
             raise Unreadable(self.base, "too_large", most=MOST_FETCHED) from None
         except bounded.TooLong:
             raise Unreadable(address, "no_answer", kind="timeout") from None
-        except (httpx.HTTPError, httpx.InvalidURL, UnicodeError) as wrong:
-            raise Unreadable(address, "no_answer", kind=type(wrong).__name__) from None
-        self._left -= len(told.body)
-        return told
+        except (httpx.HTTPError, httpx.InvalidURL, UnicodeError) as error:
+            raise Unreadable(address, "no_answer", kind=type(error).__name__) from None
+        self._left -= len(response.body)
+        return response
 
 
 class Server:
@@ -137,14 +141,18 @@ class Server:
         self._notes: dict[str, bytes] = {}
         try:
             raw = site.get("/log", MOST_DISCLOSURE, "application/json")
-            told = shape.load(raw)
-            listed = [shape.mapping(one) for one in (told if isinstance(told, list) else [])]
-            logs = {shape.text(one, "id") for one in listed}
-            self.unsigned = sorted({shape.text(one, "id") for one in listed if one.get("size") == 0})
+            response = shape.load(raw)
+            log_infos = [
+                shape.mapping(log_info) for log_info in (response if isinstance(response, list) else [])
+            ]
+            logs = {shape.text(log_info, "id") for log_info in log_infos}
+            self.unsigned = sorted(
+                {shape.text(log_info, "id") for log_info in log_infos if log_info.get("size") == 0}
+            )
         except Broken as broken:
             raise Unreadable(site.base + "/log", broken.fault.code, **broken.fault.facts) from None
-        except shape.Malformed as wrong:
-            raise Unreadable(site.base + "/log", "malformed", key=wrong.key) from None
+        except shape.Malformed as error:
+            raise Unreadable(site.base + "/log", "malformed", key=error.key) from None
         self._logs = sorted(logs, key=turn) if not only or only in logs else []
         while self._logs and self._logs[-1] in self.unsigned:
             self._logs.pop()

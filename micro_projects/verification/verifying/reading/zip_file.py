@@ -92,45 +92,45 @@ class ZipFiles:
     def _unpacked(self, path: str, member: _Member) -> bytes:
         """Return a ZIP member's decompressed bytes. Raises `Broken` if its local header or data is invalid."""
         self._file.seek(member.offset)
-        head = self._file.read(_LOCAL.size)
-        if len(head) < _LOCAL.size or head[:4] != b"PK\x03\x04":
+        header = self._file.read(_LOCAL.size)
+        if len(header) < _LOCAL.size or header[:4] != b"PK\x03\x04":
             raise Broken(path, "damaged")
-        _, _, flags, method, _, _, _, _, _, name, extra = _LOCAL.unpack(head)
-        if self._file.read(name) != member.name or method != member.method or flags & _ENCRYPTED:
+        _, _, flags, method, _, _, _, _, _, name_length, extra_length = _LOCAL.unpack(header)
+        if self._file.read(name_length) != member.name or method != member.method or flags & _ENCRYPTED:
             raise Broken(path, "damaged")  # the local header contradicts the central directory
-        self._file.seek(extra, os.SEEK_CUR)
-        packed = self._file.read(member.packed)
+        self._file.seek(extra_length, os.SEEK_CUR)
+        compressed = self._file.read(member.packed)
         if member.method == _STORED:
-            return packed
-        unpack = zlib.decompressobj(-zlib.MAX_WBITS)
+            return compressed
+        decompressor = zlib.decompressobj(-zlib.MAX_WBITS)
         try:
-            data = unpack.decompress(packed, member.size + 1)
+            data = decompressor.decompress(compressed, member.size + 1)
         except zlib.error:
             raise Broken(path, "damaged") from None
-        if not unpack.eof or unpack.unused_data:
+        if not decompressor.eof or decompressor.unused_data:
             raise Broken(path, "damaged")
         return data
 
     def _read_list(self, length: int) -> dict[str, _Member]:
         """Read and validate the central directory; return the members by path. Raises `Unreadable`."""
-        where = self._find_list(length)
-        if where.files > MOST_FILES:
+        directory = self._find_list(length)
+        if directory.files > MOST_FILES:
             raise Unreadable(self.name, "too_many_files", most=MOST_FILES)
-        if where.size > MOST_DIRECTORY:
+        if directory.size > MOST_DIRECTORY:
             raise Unreadable(self.name, "list_too_long", most=MOST_DIRECTORY)
-        self._file.seek(where.offset)
-        census, members = Census(self.name), dict[str, _Member]()
-        seen = packed = 0
-        for member in self._walk(self._file.read(where.size), where.files):
-            seen, packed = seen + 1, packed + member.packed + _LOCAL.size
-            if packed > length:  # overlapping files: a ZIP bomb with a normal ratio
+        self._file.seek(directory.offset)
+        inventory, members = Census(self.name), dict[str, _Member]()
+        member_count = compressed_total = 0
+        for member in self._walk(self._file.read(directory.size), directory.files):
+            member_count, compressed_total = member_count + 1, compressed_total + member.packed + _LOCAL.size
+            if compressed_total > length:  # overlapping files: a ZIP bomb with a normal ratio
                 raise Unreadable(self.name, "bomb")
             path = self._path(member)
             if path:
-                members[census.add(path, member.size)] = member
-        if seen != where.files:
+                members[inventory.add(path, member.size)] = member
+        if member_count != directory.files:
             raise Unreadable(self.name, "not_a_zip")
-        self._sizes = census.sizes
+        self._sizes = inventory.sizes
         return members
 
     def _find_list(self, length: int) -> _Listing:
@@ -138,12 +138,19 @@ class ZipFiles:
         start = max(0, length - _END.size - _FULL16)
         self._file.seek(start)
         tail = self._file.read(length - start)
-        at = tail.rfind(b"PK\x05\x06")
-        if at < 0 or len(tail) - at < _END.size:
+        position = tail.rfind(b"PK\x05\x06")
+        if position < 0 or len(tail) - position < _END.size:
             raise Unreadable(self.name, "not_a_zip")
-        _, disk, first, here, count, size, offset, comment = _END.unpack_from(tail, at)
-        end = start + at
-        if disk or first or here != count or at + _END.size + comment != len(tail):
+        _, disk, directory_disk, count_on_disk, count, size, offset, comment_length = _END.unpack_from(
+            tail, position
+        )
+        end = start + position
+        if (
+            disk
+            or directory_disk
+            or count_on_disk != count
+            or position + _END.size + comment_length != len(tail)
+        ):
             raise Unreadable(self.name, "not_a_zip")
         if count == _FULL16 or _FULL32 in (size, offset):
             return self._find_list64(end)
@@ -157,48 +164,69 @@ class ZipFiles:
         locator = self._file.read(_LOCATOR.size)
         if len(locator) < _LOCATOR.size or locator[:4] != b"PK\x06\x07":
             raise Unreadable(self.name, "not_a_zip")
-        _, _, at, disks = _LOCATOR.unpack(locator)
-        if disks != 1 or at + _END64.size != end - _LOCATOR.size:
+        _, _, position, disks = _LOCATOR.unpack(locator)
+        if disks != 1 or position + _END64.size != end - _LOCATOR.size:
             raise Unreadable(self.name, "not_a_zip")
-        self._file.seek(at)
+        self._file.seek(position)
         record = _END64.unpack(self._file.read(_END64.size))
-        _, _, _, _, disk, first, here, count, size, offset = record
-        if record[0] != b"PK\x06\x06" or disk or first or here != count or offset + size != at:
+        _, _, _, _, disk, directory_disk, count_on_disk, count, size, offset = record
+        if (
+            record[0] != b"PK\x06\x06"
+            or disk
+            or directory_disk
+            or count_on_disk != count
+            or offset + size != position
+        ):
             raise Unreadable(self.name, "not_a_zip")
         return _Listing(count, size, offset)
 
     def _walk(self, listing: bytes, count: int) -> Iterator[_Member]:
         """Yield the `count` validated members in the central directory's bytes. Raises `Unreadable`."""
-        at = 0
+        position = 0
         for _ in range(count):
-            if len(listing) - at < _CENTRAL.size or listing[at : at + 4] != b"PK\x01\x02":
+            if len(listing) - position < _CENTRAL.size or listing[position : position + 4] != b"PK\x01\x02":
                 raise Unreadable(self.name, "not_a_zip")
-            head = _CENTRAL.unpack_from(listing, at)
-            _, made, _, flags, method, _, _, crc, packed, size, name, extra, comment, disk = head[:14]
-            attributes, offset = head[15:]
-            start = at + _CENTRAL.size
-            member = _Member(listing[start : start + name], method, crc, packed, size, offset)
-            self._refuse(member, flags, made, attributes, disk)
+            header = _CENTRAL.unpack_from(listing, position)
+            (
+                _,
+                made_by,
+                _,
+                flags,
+                method,
+                _,
+                _,
+                crc,
+                compressed_size,
+                size,
+                name_length,
+                extra_length,
+                comment_length,
+                disk,
+            ) = header[:14]
+            attributes, offset = header[15:]
+            start = position + _CENTRAL.size
+            member = _Member(listing[start : start + name_length], method, crc, compressed_size, size, offset)
+            self._refuse(member, flags, made_by, attributes, disk)
             yield member
-            at = start + name + extra + comment
-        if at != len(listing):
+            position = start + name_length + extra_length + comment_length
+        if position != len(listing):
             raise Unreadable(self.name, "not_a_zip")
 
-    def _refuse(self, member: _Member, flags: int, made: int, attributes: int, disk: int) -> None:
+    def _refuse(self, member: _Member, flags: int, made_by: int, attributes: int, disk: int) -> None:
         """Raise `Unreadable` if a ZIP member is encrypted, a link, unsupported or suspiciously compressed."""
-        shown = member.name.decode("utf-8", "replace")
+        name = member.name.decode("utf-8", "replace")
         if flags & _ENCRYPTED:
-            raise Unreadable(shown, "encrypted")
+            raise Unreadable(name, "encrypted")
         if disk or _FULL32 in (member.packed, member.size, member.offset):
-            raise Unreadable(shown, "not_a_zip")
-        if made >> 8 == _UNIX and (attributes >> 16) & _KIND not in (0, _REGULAR, 0o040000):
-            raise Unreadable(shown, "link")
+            raise Unreadable(name, "not_a_zip")
+        if made_by >> 8 == _UNIX and (attributes >> 16) & _KIND not in (0, _REGULAR, 0o040000):
+            raise Unreadable(name, "link")
         if member.method not in (_STORED, _DEFLATED):
-            raise Unreadable(shown, "method", method=member.method)
+            raise Unreadable(name, "method", method=member.method)
         if member.method == _STORED and member.packed != member.size:
-            raise Unreadable(shown, "not_a_zip")
+            raise Unreadable(name, "not_a_zip")
         if member.size > MOST_RATIO * member.packed + 1024:
-            raise Unreadable(shown, "bomb")
+            raise Unreadable(name, "bomb")
 
     def _path(self, member: _Member) -> str:
         """Return a ZIP member's decoded path, or an empty string for a folder. Raises `Unreadable` if invalid."""

@@ -96,7 +96,7 @@ class SharesRun:
     @property
     def projects(self) -> list[int]:
         """The indexes of the bought projects, in purchase order."""
-        return [one.project for one in self.bought]
+        return [purchase.project for purchase in self.bought]
 
 
 class Hints:
@@ -127,11 +127,11 @@ class Hints:
 
         Return False, without advancing, if this run's purchase `here` differs from it.
         """
-        there = self.bought
-        if there is None or there.project != here.project:
+        previous = self.bought
+        if previous is None or previous.project != here.project:
             return False
-        fall = there.numerator / there.denominator - here.numerator / here.denominator
-        self.rise += max(0.0, fall) + self.slack
+        price_drop = previous.numerator / previous.denominator - here.numerator / here.denominator
+        self.rise += max(0.0, price_drop) + self.slack
         self.number += 1
         return True
 
@@ -140,10 +140,11 @@ class Hints:
         Shares run with a lower budget, reduced to hold for this run, as (bound, slope).
         """
         rise = self.rise + self.slack
-        there = self.bought
-        found = {} if there is None else there.floors
+        previous = self.bought
+        previous_floors = {} if previous is None else previous.floors
         return {
-            project: ((low - slope * rise) * (1 - 2.0**-50), slope) for project, (low, slope) in found.items()
+            project: ((low - slope * rise) * (1 - 2.0**-50), slope)
+            for project, (low, slope) in previous_floors.items()
         }
 
 
@@ -207,16 +208,16 @@ class Run(ABC):
 
     def buy(self, project: int) -> None:
         """Buy the project now, without choosing the cheapest. Used to replay a known Equal Shares run."""
-        look = self.look(project, 0.0, inf)
-        assert look is not None
-        self.course.bought.append(self.pay(look))
+        bounds = self.look(project, 0.0, inf)
+        assert bounds is not None
+        self.course.bought.append(self.pay(bounds))
 
     def stand(self, project: int) -> Fraction | None:
         """Return a project's exact Equal Shares price per supporter per unit of cost at the current balances, or
         None if its supporters cannot afford it.
         """
-        look = self.look(project, 0.0, inf)
-        return None if look is None else self.rho(look)
+        bounds = self.look(project, 0.0, inf)
+        return None if bounds is None else self.rho(bounds)
 
     def go(
         self, voters: Mapping[int, int], lower: SharesRun | None = None, prove: bool = False
@@ -228,22 +229,24 @@ class Run(ABC):
         budget, speeds up the search. With `prove`, returns None unless every budget from `lower` to this one
         provably makes the same purchases.
         """
-        self.known = {p: self.bound(n) if self.costs[p] else 0.0 for p, n in voters.items()}
-        self.heap = [(bound, p) for p, bound in self.known.items()]
+        self.known = {
+            project: self.bound(votes) if self.costs[project] else 0.0 for project, votes in voters.items()
+        }
+        self.heap = [(bound, project) for project, bound in self.known.items()]
         heapify(self.heap)
         self.hints = None if lower is None else Hints(lower, self.course.start)
         self.floors = {}
-        while found := self._cheapest(prove):
-            best, others = found
-            there = self.hints.bought if self.hints else None
-            if prove and (there is None or not _proved(there, best, others)):
+        while cheapest := self._cheapest(prove):
+            best, others = cheapest
+            previous = self.hints.bought if self.hints else None
+            if prove and (previous is None or not _proved(previous, best, others)):
                 return None
-            bought = self.pay(best)
-            bought.tied = self.tied
-            bought.floors = self.found
-            self.course.bought.append(bought)
+            purchase = self.pay(best)
+            purchase.tied = self.tied
+            purchase.floors = self.found
+            self.course.bought.append(purchase)
             self._exclude(best.project)
-            if self.hints and not self.hints.follow(bought):
+            if self.hints and not self.hints.follow(purchase):
                 self.hints = None
         if prove and self.hints and self.hints.bought is not None:
             return None
@@ -258,59 +261,62 @@ class Run(ABC):
         With `prove`, also evaluates every project that may be as cheap as the purchase of the earlier, lower-budget
         run.
         """
-        there = self.hints.bought if self.hints else None
+        previous = self.hints.bought if self.hints else None
         self.found = self.hints.floors() if self.hints else {}
         self.floors |= self.found
-        reach: Bound = there.high if prove and there is not None else 0.0
-        looks: list[Look] = []
-        if there is not None and (known := self.known.pop(there.project, None)) is not None:
-            self._look(looks, there.project, known, inf)
-        ceiling = min((look.high for look in looks), default=inf)
+        reach: Bound = previous.high if prove and previous is not None else 0.0
+        candidates: list[Look] = []
+        if previous is not None and (known_bound := self.known.pop(previous.project, None)) is not None:
+            self._look(candidates, previous.project, known_bound, inf)
+        ceiling = min((bounds.high for bounds in candidates), default=inf)
         while self.heap and self.heap[0][0] <= max(ceiling, reach):
-            known, project = heappop(self.heap)
-            if self.known.get(project) == known:
+            known_bound, project = heappop(self.heap)
+            if self.known.get(project) == known_bound:
                 del self.known[project]
-                self._look(looks, project, known, max(ceiling, reach))
-                ceiling = min(ceiling, looks[-1].high) if looks else inf
-        if not looks:
+                self._look(candidates, project, known_bound, max(ceiling, reach))
+                ceiling = min(ceiling, candidates[-1].high) if candidates else inf
+        if not candidates:
             return None
-        close = [look for look in looks if look.low <= ceiling]
+        overlapping = [bounds for bounds in candidates if bounds.low <= ceiling]
         self.tied = ()
-        best = close[0] if len(close) == 1 else self._decide(close)
-        others = [look for look in looks if look is not best]
-        for look in others:
-            self.known[look.project] = look.low
-            heappush(self.heap, (look.low, look.project))
+        best = overlapping[0] if len(overlapping) == 1 else self._decide(overlapping)
+        others = [bounds for bounds in candidates if bounds is not best]
+        for bounds in others:
+            self.known[bounds.project] = bounds.low
+            heappush(self.heap, (bounds.low, bounds.project))
         return best, others
 
-    def _look(self, looks: list[Look], project: int, known: Bound, ceiling: Bound) -> None:
-        """Append bounds on a project's Equal Shares price per unit of cost to `looks`, or record it as
+    def _look(self, candidates: list[Look], project: int, known_bound: Bound, ceiling: Bound) -> None:
+        """Append bounds on a project's Equal Shares price per unit of cost to `candidates`, or record it as
         unaffordable.
 
         A cached bound above `ceiling` suffices.
         """
         low, _ = self.floors.get(project, (0.0, 0.0))
         if low > ceiling:
-            looks.append(Look(project, max(known, low), inf))
+            candidates.append(Look(project, max(known_bound, low), inf))
             return
-        look = self.look(project, max(known, low), ceiling)
-        if look is None:
+        bounds = self.look(project, max(known_bound, low), ceiling)
+        if bounds is None:
             self.course.short.append(project)
             return
-        looks.append(look)
-        if look.floor is not None:
-            self.found[project] = self.floors[project] = look.floor
+        candidates.append(bounds)
+        if bounds.floor is not None:
+            self.found[project] = self.floors[project] = bounds.floor
 
-    def _decide(self, close: list[Look]) -> Look:
+    def _decide(self, overlapping: list[Look]) -> Look:
         """Return the project with the lowest exact Equal Shares price per unit of cost among those whose bounds
         overlap; break a tie by rank and record it.
         """
-        rhos = [(self.rho(look), look) for look in close]
-        least = min(rho for rho, _ in rhos)
-        tied = sorted((look for rho, look in rhos if rho == least), key=lambda look: self.rank[look.project])
-        self.tied = tuple(look.project for look in tied[1:])
+        rhos = [(self.rho(bounds), bounds) for bounds in overlapping]
+        lowest_rho = min(rho for rho, _ in rhos)
+        tied = sorted(
+            (bounds for rho, bounds in rhos if rho == lowest_rho),
+            key=lambda bounds: self.rank[bounds.project],
+        )
+        self.tied = tuple(bounds.project for bounds in tied[1:])
         if self.tied:
-            choice = Choice(tied[0].project, self.tied, least, len(self.course.bought))
+            choice = Choice(tied[0].project, self.tied, lowest_rho, len(self.course.bought))
             self.course.ties.append(choice)
         return tied[0]
 
@@ -321,9 +327,13 @@ class Run(ABC):
         supporter with money could then pay all those prices, in any order.
         """
         for choice in self.course.ties:
-            after = self.course.bought[choice.number + 1 : choice.number + 1 + len(choice.rest)]
-            same = {one.project for one in after if one.price == choice.rho * self.costs[one.project]}
-            if same != set(choice.rest):
+            following = self.course.bought[choice.number + 1 : choice.number + 1 + len(choice.rest)]
+            at_same_price = {
+                purchase.project
+                for purchase in following
+                if purchase.price == choice.rho * self.costs[purchase.project]
+            }
+            if at_same_price != set(choice.rest):
                 yield choice
 
     def _exclude(self, project: int) -> None:

@@ -31,8 +31,12 @@ class Electorate:
             data.cast,
             unit,
             tuple(project.cost // unit for project in data.projects),
-            tuple(place for place, project in enumerate(data.projects) if not project.withdrawn),
-            {place: groups[p.id] for place, p in enumerate(data.projects) if p.id in groups},
+            tuple(index for index, project in enumerate(data.projects) if not project.withdrawn),
+            {
+                index: groups[project.id]
+                for index, project in enumerate(data.projects)
+                if project.id in groups
+            },
         )
 
 
@@ -42,6 +46,6 @@ def backed(data: RoundData, ballot: Ballot) -> Iterable[str]:
     """
     if data.form == "points":
         return dict.fromkeys(
-            p for p, points in zip(ballot.projects, ballot.points, strict=True) if points > 0
+            project for project, points in zip(ballot.projects, ballot.points, strict=True) if points > 0
         )
     return dict.fromkeys(ballot.projects)

@@ -46,16 +46,16 @@ def flows(counted: Count) -> dict[str, Flow]:
 
     Raises ValueError if the count did not use Equal Shares.
     """
-    again = _Again.of(counted)
-    *_, run = again.runs()
-    unit, found = again.shares.electorate.unit, {}
-    for place, project in enumerate(counted.data.projects):
-        votes = again.shares.votes(place)
-        paid = tuple(amount * unit for amount in run.paid(place))
-        found[project.id] = Flow(
-            project.id, votes, votes * again.trace.start, paid, run.together(place) * unit
+    replay = _Again.of(counted)
+    *_, run = replay.runs()
+    unit, flows_by_project = replay.shares.electorate.unit, {}
+    for index, project in enumerate(counted.data.projects):
+        votes = replay.shares.votes(index)
+        paid = tuple(amount * unit for amount in run.paid(index))
+        flows_by_project[project.id] = Flow(
+            project.id, votes, votes * replay.trace.start, paid, run.together(index) * unit
         )
-    return found
+    return flows_by_project
 
 
 def stands(counted: Count, project: str) -> tuple[Stand, ...]:
@@ -65,15 +65,20 @@ def stands(counted: Count, project: str) -> tuple[Stand, ...]:
     Stops when it, or another project of its exclusive group, is bought. Raises ValueError for another counting
     rule.
     """
-    again = _Again.of(counted)
-    place = counted.standing.places[project]
+    replay = _Again.of(counted)
+    index = counted.standing.places[project]
     groups = counted.rule.groups()
-    ends = {project, *(other for other in groups if set(groups[other]) & set(groups.get(project, ())))}
-    bought = [purchase.project for purchase in again.trace.purchases]
-    found: list[Stand] = []
-    if place in again.shares.electorate.open and again.shares.votes(place):
-        for number, run in enumerate(again.runs()):
-            found.append(Stand(number, run.together(place) * again.shares.electorate.unit, run.stand(place)))
-            if number < len(bought) and bought[number] in ends:
+    ending_purchases = {
+        project,
+        *(other for other in groups if set(groups[other]) & set(groups.get(project, ()))),
+    }
+    bought = [purchase.project for purchase in replay.trace.purchases]
+    positions: list[Stand] = []
+    if index in replay.shares.electorate.open and replay.shares.votes(index):
+        for number, run in enumerate(replay.runs()):
+            positions.append(
+                Stand(number, run.together(index) * replay.shares.electorate.unit, run.stand(index))
+            )
+            if number < len(bought) and bought[number] in ending_purchases:
                 break
-    return tuple(found)
+    return tuple(positions)

@@ -77,7 +77,9 @@ class Lanes:
         `shares` holds the projects and their supporters; `rank` gives each project's tie-breaking rank.
         """
         electorate = shares.electorate
-        self.open = sorted((p for p in electorate.open if shares.votes(p)), key=rank.__getitem__)
+        self.open = sorted(
+            (project for project in electorate.open if shares.votes(project)), key=rank.__getitem__
+        )
         self.lines = {project: line for line, project in enumerate(self.open)}
         self.unit = float(electorate.unit)
         self.costs = np.array([float(electorate.costs[project]) for project in self.open])
@@ -89,7 +91,9 @@ class Lanes:
         self.out = np.eye(len(self.open), dtype=np.bool_)
         """For each project, the projects ruled out by buying it: itself and the rest of its exclusive groups."""
         for group in {name for names in electorate.groups.values() for name in names}:
-            members = np.array([group in electorate.groups.get(p, ()) for p in self.open], dtype=np.bool_)
+            members = np.array(
+                [group in electorate.groups.get(project, ()) for project in self.open], dtype=np.bool_
+            )
             self.out |= np.outer(members, members)
         self.alone = self.out.sum(axis=1) == 1
 
@@ -100,27 +104,29 @@ class Lanes:
         `without` holds the purchases made when the project is absent. One precedes it if the project's supporters
         could not cover its cost at that purchase's price per unit of cost.
         """
-        many = np.array([len(one.projects) for one in without])
-        made = np.arange(many.max() + 1) < many[:, None]
-        lines, (prices, errors) = np.zeros(made.shape, dtype=np.intp), np.zeros((2, *made.shape))
-        lines[made] = [self.lines[bought] for one in without for bought in one.projects]
-        prices[made] = [price for one in without for price in one.prices]
-        errors[made] = [error for one in without for error in one.errors]
+        purchase_counts = np.array([len(run.projects) for run in without])
+        purchased = np.arange(purchase_counts.max() + 1) < purchase_counts[:, None]
+        lines, (prices, errors) = np.zeros(purchased.shape, dtype=np.intp), np.zeros((2, *purchased.shape))
+        lines[purchased] = [self.lines[bought] for run in without for bought in run.projects]
+        prices[purchased] = [price for run in without for price in run.prices]
+        errors[purchased] = [error for run in without for error in run.errors]
         cost, rows = self.costs[self.lines[project]], self.backers[self.lines[project]]
-        least = np.maximum(prices - errors, 0) / self.unit
-        most = (prices + errors) / self.unit / np.maximum(self.costs[lines], 1) * cost / NEAR
-        richest = np.array([float(start) for start in starts]) * (1 + 8 * (many + 1) * ULP)
-        money, supports = np.repeat(richest[:, None], len(rows), axis=1), self.supports[:, rows]
-        weights, reached = self.weights[rows] * (1 + 4 * (len(rows) + 2) * ULP), ~made
+        min_prices = np.maximum(prices - errors, 0) / self.unit
+        max_prices = (prices + errors) / self.unit / np.maximum(self.costs[lines], 1) * cost / NEAR
+        richest = np.array([float(start) for start in starts]) * (1 + 8 * (purchase_counts + 1) * ULP)
+        balances, supports = np.repeat(richest[:, None], len(rows), axis=1), self.supports[:, rows]
+        weights, reached = self.weights[rows] * (1 + 4 * (len(rows) + 2) * ULP), ~purchased
         # Otherwise there are too few supporters, however rich.
-        enough = (most * weights.sum() >= cost).any(axis=0)
-        for turn in range(many.max()):
-            if enough[turn]:
-                reached[:, turn] |= np.minimum(money.clip(0, np.inf), most[:, turn, None]) @ weights >= cost
+        may_afford = (max_prices * weights.sum() >= cost).any(axis=0)
+        for turn in range(purchase_counts.max()):
+            if may_afford[turn]:
+                reached[:, turn] |= (
+                    np.minimum(balances.clip(0, np.inf), max_prices[:, turn, None]) @ weights >= cost
+                )
                 if reached[:, : turn + 1].any(axis=1).all():
                     break
-            money -= supports[lines[:, turn]] * least[:, turn, None]
-        return [one.first(n) for one, n in zip(without, reached.argmax(axis=1).tolist(), strict=True)]
+            balances -= supports[lines[:, turn]] * min_prices[:, turn, None]
+        return [run.first(count) for run, count in zip(without, reached.argmax(axis=1).tolist(), strict=True)]
 
     def bought(
         self,
@@ -136,9 +142,9 @@ class Lanes:
         these ascending starts: later results may be None and earlier ones incomplete.
         """
         table = self._begin(np.array([float(start) for start in starts]), begun or [Buys()] * len(starts))
-        nothing = np.zeros(len(starts))
+        zeros = np.zeros(len(starts))
         for line in np.flatnonzero(self.costs == 0).tolist():
-            self._enter(table, np.full(len(starts), line), table.left[line].copy(), nothing, nothing)
+            self._enter(table, np.full(len(starts), line), table.left[line].copy(), zeros, zeros)
         turn = 0
         while np.isfinite(table.low).any():
             if not turn % OFTEN:
@@ -149,91 +155,95 @@ class Lanes:
                 with np.errstate(divide="ignore", invalid="ignore"):
                     self._buy(table)
             turn += 1
-        found: list[Buys | None] = []
-        left = np.asarray(table.left.any(axis=0))
-        for bought, short, unsure, whole in zip(table.bought, left, table.unsure, table.whole, strict=True):
+        results: list[Buys | None] = []
+        has_unbought = np.asarray(table.left.any(axis=0))
+        for bought, short, unsure, complete in zip(
+            table.bought, has_unbought, table.unsure, table.whole, strict=True
+        ):
             projects, prices, errors = list(zip(*bought, strict=True)) or [(), (), ()]
-            found.append(None if unsure else Buys(projects, bool(short), prices, errors, bool(whole)))
-        return found
+            results.append(None if unsure else Buys(projects, bool(short), prices, errors, bool(complete)))
+        return results
 
-    def _begin(self, starts: Floats, begun: Sequence[Buys]) -> _Table:
+    def _begin(self, starts: Floats, earlier_purchases: Sequence[Buys]) -> _Table:
         """Build the arrays of balances and remaining projects for parallel Equal Shares runs, one per per-voter
-        budget in `starts`, as they stand after the known purchases `begun`.
+        budget in `starts`, as they stand after the known purchases `earlier_purchases`.
         """
-        bought = [list(zip(one.projects, one.prices, one.errors, strict=True)) for one in begun]
-        lines = [self.lines[project] for one in begun for project in one.projects]
-        many = np.array([len(one.projects) for one in begun])
-        columns = np.repeat(np.arange(len(starts)), many)
+        bought = [list(zip(run.projects, run.prices, run.errors, strict=True)) for run in earlier_purchases]
+        lines = [self.lines[project] for run in earlier_purchases for project in run.projects]
+        purchase_counts = np.array([len(run.projects) for run in earlier_purchases])
+        columns = np.repeat(np.arange(len(starts)), purchase_counts)
         prices, taken = np.zeros((2, len(self.open), len(starts)))
-        prices[lines, columns] = [price / self.unit for one in begun for price in one.prices]
+        prices[lines, columns] = [price / self.unit for run in earlier_purchases for price in run.prices]
         taken[lines, columns] = 1
-        errors = np.array([sum(one.errors) for one in begun]) / self.unit
-        slip = errors / NEAR + (2 + 8 * many) * ULP * (starts + errors)
-        paid = taken.any(axis=1)
-        money = starts[:, None] - prices[paid].T @ self.supports[paid].astype(np.float64)
-        something = money >= -slip[:, None]
-        money.clip(LEAST, np.inf, out=money)
-        money *= something
-        left = self.out @ taken == 0
-        voters, asked = np.zeros(left.shape), left.any(axis=1)
-        voters[asked] = (self.supports[asked] * self.weights) @ something.astype(np.float64).T
+        errors = np.array([sum(run.errors) for run in earlier_purchases]) / self.unit
+        balance_error = errors / NEAR + (2 + 8 * purchase_counts) * ULP * (starts + errors)
+        bought_lines = taken.any(axis=1)
+        balances = starts[:, None] - prices[bought_lines].T @ self.supports[bought_lines].astype(np.float64)
+        has_balance = balances >= -balance_error[:, None]
+        balances.clip(LEAST, np.inf, out=balances)
+        balances *= has_balance
+        unbought = self.out @ taken == 0
+        voters, open_lines = np.zeros(unbought.shape), unbought.any(axis=1)
+        voters[open_lines] = (self.supports[open_lines] * self.weights) @ has_balance.astype(np.float64).T
         with np.errstate(divide="ignore"):
-            low = np.where(left, NEAR / voters, np.inf)
+            low = np.where(unbought, NEAR / voters, np.inf)
         rounding, unsure = 2 * ULP * float(starts.max()), np.zeros(len(starts), dtype=np.bool_)
-        return _Table(money, slip, rounding, left, low, self.costs @ taken, unsure, ~unsure, bought)
+        return _Table(
+            balances, balance_error, rounding, unbought, low, self.costs @ taken, unsure, ~unsure, bought
+        )
 
     def _drop_too_dear(self, table: _Table) -> None:
         """In each parallel Equal Shares run, rule out the projects that their supporters cannot afford."""
         lines = np.flatnonzero(np.isfinite(table.low).any(axis=1))
         voters = self.supports[lines] * self.weights
-        most = voters @ table.money.T + voters.sum(axis=1)[:, None] * table.slip
-        most *= 1 + 4 * (len(self.weights) + 2) * ULP
-        table.low[lines] = np.where(most < self.costs[lines, None], np.inf, table.low[lines])
+        max_funds = voters @ table.money.T + voters.sum(axis=1)[:, None] * table.slip
+        max_funds *= 1 + 4 * (len(self.weights) + 2) * ULP
+        table.low[lines] = np.where(max_funds < self.costs[lines, None], np.inf, table.low[lines])
 
-    def _drop_needless(self, table: _Table, budget: float, most: float) -> None:
+    def _drop_needless(self, table: _Table, budget: float, spending_limit: float) -> None:
         """Stop those parallel Equal Shares runs whose per-voter budget cannot be the final one when it is raised
         step by step (Add1).
 
-        Add1 never passes a run that spends over `most`. Nor does it end at a run that leaves a project
+        Add1 never passes a run that spends over `spending_limit`. Nor does it end at a run that leaves a project
         unaffordable, if that run and the next stay within `budget` even with everything they may still buy.
         """
-        (over,) = (table.spent * NEAR > most).nonzero()
-        if len(over):
-            table.unsure[over[0] + 1 :], table.low[:, over[0] + 1 :] = True, np.inf
+        (overspent,) = (table.spent * NEAR > spending_limit).nonzero()
+        if len(overspent):
+            table.unsure[overspent[0] + 1 :], table.low[:, overspent[0] + 1 :] = True, np.inf
         possible = np.isfinite(table.low)
-        within = (table.spent + self.costs @ possible <= budget * NEAR) & ~table.unsure
+        within_budget = (table.spent + self.costs @ possible <= budget * NEAR) & ~table.unsure
         short = self.alone @ (table.left & ~possible)
-        (passed,) = ((within & short)[:-1] & within[1:]).nonzero()
-        table.whole[passed], table.low[:, passed] = False, np.inf
+        (skippable,) = ((within_budget & short)[:-1] & within_budget[1:]).nonzero()
+        table.whole[skippable], table.low[:, skippable] = False, np.inf
 
     def _buy(self, table: _Table) -> None:
         """Make the next purchase in every parallel Equal Shares run.
 
         A run ends if it has none, or none that floats can decide.
         """
-        each, error = np.zeros((2, *table.low.shape))
-        high, least = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
+        voter_price, error = np.zeros((2, *table.low.shape))
+        high, best_high = np.full(table.low.shape, np.inf), np.full(len(table.slip), float_info.max)
         lowest = table.low.min(axis=1)
         for line in np.argsort(lowest)[: np.isfinite(lowest).sum()].tolist():
-            (columns,) = (table.low[line] <= least).nonzero()
-            if len(columns) and (price := self._price(table, line, columns, least[columns])):
-                each[line][columns], error[line][columns], high[line][columns] = price
-                np.minimum(least, high[line], out=least)
+            (columns,) = (table.low[line] <= best_high).nonzero()
+            if len(columns) and (price := self._price(table, line, columns, best_high[columns])):
+                voter_price[line][columns], error[line][columns], high[line][columns] = price
+                np.minimum(best_high, high[line], out=best_high)
         first = high.argmin(axis=0)
-        at = first, np.arange(len(first))
-        buys = np.isfinite(high[at])
-        behind = np.arange(len(high))[:, None] > first  # Later in the tie-breaking order.
-        near = np.where(behind, table.low < least, table.low <= least)
-        near[at] &= ~buys
-        table.unsure |= near.any(axis=0)
+        cheapest = first, np.arange(len(first))
+        buys = np.isfinite(high[cheapest])
+        ranked_later = np.arange(len(high))[:, None] > first  # Later in the tie-breaking order.
+        too_close = np.where(ranked_later, table.low < best_high, table.low <= best_high)
+        too_close[cheapest] &= ~buys
+        table.unsure |= too_close.any(axis=0)
         buys &= ~table.unsure
         table.low[:, ~buys] = np.inf
-        each, error = np.where(buys, each[at], 0), np.where(buys, error[at], 0)
+        voter_price, error = np.where(buys, voter_price[cheapest], 0), np.where(buys, error[cheapest], 0)
         table.slip = (table.slip + error) * (1 + 4 * ULP) + table.rounding
         for line in set(first[buys].tolist()):
             (columns,) = (buys & (first == line)).nonzero()
-            self._pay(table, line, columns, each[columns])
-        self._enter(table, first, buys, each, error)
+            self._pay(table, line, columns, voter_price[columns])
+        self._enter(table, first, buys, voter_price, error)
 
     def _places(self, line: int, columns: Places) -> Places:
         """Return the flat indexes, in the balance array, of the supporters of project `line` in the parallel Equal
@@ -241,29 +251,33 @@ class Lanes:
         """
         return columns[:, None] * len(self.weights) + self.backers[line]
 
-    def _pay(self, table: _Table, line: int, columns: Places, each: Floats) -> None:
-        """Charge the supporters of project `line` the price `each` in the parallel Equal Shares runs `columns`,
+    def _pay(self, table: _Table, line: int, columns: Places, voter_price: Floats) -> None:
+        """Charge the supporters of project `line` the price `voter_price` in the parallel Equal Shares runs `columns`,
         zeroing balances that are surely spent.
         """
-        places = self._places(line, columns)
-        money = table.money.take(places)
-        something = money > 0
-        money -= each[:, None]
-        something &= money >= -table.slip[columns, None]
-        money.clip(LEAST, np.inf, out=money)
-        money *= something
-        table.money.reshape(-1, copy=False)[places] = money
+        indexes = self._places(line, columns)
+        balances = table.money.take(indexes)
+        has_balance = balances > 0
+        balances -= voter_price[:, None]
+        has_balance &= balances >= -table.slip[columns, None]
+        balances.clip(LEAST, np.inf, out=balances)
+        balances *= has_balance
+        table.money.reshape(-1, copy=False)[indexes] = balances
 
-    def _enter(self, table: _Table, lines: Places, buys: Mask, each: Floats, error: Floats) -> None:
+    def _enter(self, table: _Table, lines: Places, buys: Mask, voter_price: Floats, error: Floats) -> None:
         """Record, for each parallel Equal Shares run where `buys` is true, the purchase of its project in `lines`
-        at price `each`, and exclude that project's group.
+        at price `voter_price`, and exclude that project's group.
         """
-        out = self.out[:, lines] & buys
-        table.left[out], table.low[out] = False, np.inf
+        excluded = self.out[:, lines] & buys
+        table.left[excluded], table.low[excluded] = False, np.inf
         table.spent += self.costs[lines] * buys
-        prices, errors, which = (each * self.unit).tolist(), (error * self.unit).tolist(), lines.tolist()
+        prices, errors, line_numbers = (
+            (voter_price * self.unit).tolist(),
+            (error * self.unit).tolist(),
+            lines.tolist(),
+        )
         for column in np.flatnonzero(buys).tolist():
-            table.bought[column].append((self.open[which[column]], prices[column], errors[column]))
+            table.bought[column].append((self.open[line_numbers[column]], prices[column], errors[column]))
 
     def _price(
         self, table: _Table, line: int, columns: Places, ceiling: Floats
@@ -274,29 +288,39 @@ class Lanes:
         Returns None once the price per unit of cost exceeds `ceiling` in every run. Uses Newton's method from
         below, and raises the lower bounds in `table.low`.
         """
-        money, slip = table.money.take(self._places(line, columns)), table.slip[columns]
+        balances, balance_error = table.money.take(self._places(line, columns)), table.slip[columns]
         weights, votes, cost = self.weights[self.backers[line]], self.votes[line], float(self.costs[line])
         rounding = 2 * (len(weights) + 8) * ULP * cost
-        known = table.low[line][columns]
-        top, before, above = known * (cost * NEAR), b"", False
+        known_low = table.low[line][columns]
+        cutoff, previous_counts, above_ceiling = known_low * (cost * NEAR), b"", False
         while True:
-            poor = (money < top[:, None]).astype(np.float64)
-            lost = poor @ weights
-            if lost.tobytes() == before:
+            poor = (balances < cutoff[:, None]).astype(np.float64)
+            poor_count = poor @ weights
+            if poor_count.tobytes() == previous_counts:
                 break
-            poor *= money
-            some, rich, before = poor @ weights, votes - lost, lost.tobytes()
-            each = (cost - some) / rich
-            top = np.fmax(top, each)
-            if above := not np.count_nonzero(each * (NEAR / cost) <= ceiling):
+            poor *= balances
+            poor_total, rich_count, previous_counts = poor @ weights, votes - poor_count, poor_count.tobytes()
+            voter_price = (cost - poor_total) / rich_count
+            cutoff = np.fmax(cutoff, voter_price)
+            if above_ceiling := not np.count_nonzero(voter_price * (NEAR / cost) <= ceiling):
                 break
-        doubt, alike = lost * slip + rounding, 1 / rich
-        low = np.where(some, (cost - some - doubt) * alike * (NEAR / cost), alike)
-        table.low[line][columns] = np.fmax(known, low)
-        if above:
+        uncertainty, equal_rho = poor_count * balance_error + rounding, 1 / rich_count
+        low = np.where(poor_total, (cost - poor_total - uncertainty) * equal_rho * (NEAR / cost), equal_rho)
+        table.low[line][columns] = np.fmax(known_low, low)
+        if above_ceiling:
             return None
-        reach = each + 2 * (doubt * alike + slip)
-        full = (money >= (reach + slip)[:, None]).astype(np.float64) @ weights
-        error = ((votes - full) * slip + rounding) / full + 4 * ULP * each
-        high = np.where((some == 0) & (full == rich), alike, (each + error) / (cost * NEAR))
-        return each, error, np.where((each + error <= reach) & (each > 4 * (slip + error)), high, np.inf)
+        price_limit = voter_price + 2 * (uncertainty * equal_rho + balance_error)
+        full_payers = (balances >= (price_limit + balance_error)[:, None]).astype(np.float64) @ weights
+        error = ((votes - full_payers) * balance_error + rounding) / full_payers + 4 * ULP * voter_price
+        high = np.where(
+            (poor_total == 0) & (full_payers == rich_count), equal_rho, (voter_price + error) / (cost * NEAR)
+        )
+        return (
+            voter_price,
+            error,
+            np.where(
+                (voter_price + error <= price_limit) & (voter_price > 4 * (balance_error + error)),
+                high,
+                np.inf,
+            ),
+        )

@@ -55,26 +55,26 @@ def climb(run: Runs, first: Fraction, step: Fraction, since: int = 0) -> Iterato
 
     Yield each range of n that makes the same purchases, with its last run.
     """
-    course = run(first + since * step)
-    assert course is not None
-    yield Level(since, since, course)
+    current_run = run(first + since * step)
+    assert current_run is not None
+    yield Level(since, since, current_run)
     raises, stride = since, 1
-    patience = rest = 1
-    while course.short:
-        ahead = run(first + (raises + stride) * step, lower=course, prove=stride > 1)
-        if ahead is None:
+    patience = cooldown = 1
+    while current_run.short:
+        next_run = run(first + (raises + stride) * step, lower=current_run, prove=stride > 1)
+        if next_run is None:
             stride //= 2
             patience = min(2 * patience, MOST_PATIENCE)
-            rest = patience
+            cooldown = patience
             continue
-        yield Level(raises + 1, raises + stride, ahead)
+        yield Level(raises + 1, raises + stride, next_run)
         raises += stride
-        same = ahead.projects == course.projects
-        course = ahead
+        same_purchases = next_run.projects == current_run.projects
+        current_run = next_run
         if stride > 1:
-            patience = rest = 1
-        rest -= 1
-        stride = stride if not same else 2 * stride if rest <= 0 else 1
+            patience = cooldown = 1
+        cooldown -= 1
+        stride = stride if not same_purchases else 2 * stride if cooldown <= 0 else 1
 
 
 def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[SharesRun], bool]) -> Raised:
@@ -84,11 +84,11 @@ def raised(run: Runs, first: Fraction, step: Fraction, within: Callable[[SharesR
     The run at `first` is always affordable: n voters have at most budget/n each.
     """
     levels = climb(run, first, step)
-    counts = next(levels)
-    ties = dict.fromkeys(counts.course.ties)
+    accepted = next(levels)
+    ties = dict.fromkeys(accepted.course.ties)
     for level in levels:
         ties.update(dict.fromkeys(level.course.ties))
         if not within(level.course):
-            return Raised(counts.course, counts.last, level.course, list(ties))
-        counts = level
-    return Raised(counts.course, counts.last, None, list(ties))
+            return Raised(accepted.course, accepted.last, level.course, list(ties))
+        accepted = level
+    return Raised(accepted.course, accepted.last, None, list(ties))

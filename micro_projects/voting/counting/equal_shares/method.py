@@ -36,7 +36,7 @@ class Outcome:
     @property
     def winners(self) -> tuple[str, ...]:
         """The ids of the funded projects, in funding order."""
-        return tuple(turn.project for turn in self.turns if turn.funded)
+        return tuple(step.project for step in self.turns if step.funded)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,11 +50,11 @@ class Method:
 
     def outcome(self, rank: Sequence[int]) -> Outcome:
         """Run Equal Shares and any completion. `rank` maps each project index to its tie-breaking rank."""
-        found = self._course(rank)
-        turns = self._purchases(found.course)
-        completion = self._completion(found.course.projects, rank) if self.completed else None
-        turns += self._rest(found.course, turns, completion, rank)
-        return Outcome(found, tuple(turns), completion)
+        result = self._course(rank)
+        steps = self._purchases(result.course)
+        completion = self._completion(result.course.projects, rank) if self.completed else None
+        steps += self._rest(result.course, steps, completion, rank)
+        return Outcome(result, tuple(steps), completion)
 
     def funds(self, project: Project, bought: Sequence[int]) -> bool:
         """Return whether `project` is funded, given the indexes of the projects that Equal Shares `bought`.
@@ -66,21 +66,25 @@ class Method:
             return True
         if not self.completed:
             return False
-        rest = self._completion(bought, self.ranks())
-        turns = zip(rest.contest, rest.purses, strict=False)
-        return any(p.id == project.id and purse.look(rest.terms, p.id, p.cost).funded for p, purse in turns)
+        completion = self._completion(bought, self.ranks())
+        steps = zip(completion.contest, completion.purses, strict=False)
+        return any(
+            candidate.id == project.id
+            and budget_state.look(completion.terms, candidate.id, candidate.cost).funded
+            for candidate, budget_state in steps
+        )
 
     def ranks(self) -> list[int]:
         """Return each project's rank under the tie-breaking rule, by project index."""
-        standing = self.standing
-        tie = [
-            standing.ties.key(p, p.cost, standing.votes[p.id], standing.places[p.id])
-            for p in standing.data.projects
+        scored = self.standing
+        tie_keys = [
+            scored.ties.key(project, project.cost, scored.votes[project.id], scored.places[project.id])
+            for project in scored.data.projects
         ]
-        found = [0] * len(tie)
-        for rank, place in enumerate(sorted(range(len(tie)), key=tie.__getitem__)):
-            found[place] = rank
-        return found
+        ranks = [0] * len(tie_keys)
+        for rank, index in enumerate(sorted(range(len(tie_keys)), key=tie_keys.__getitem__)):
+            ranks[index] = rank
+        return ranks
 
     @property
     def step(self) -> Number:
@@ -100,10 +104,10 @@ class Method:
         """Run Equal Shares with this tie-breaking order, raising the per-voter budget stepwise under Add1."""
         run = self.runs(rank)
         if self.rising:
-            return raised(run, *self.starts(), lambda course: self.within(course.projects))
-        course = run(self._share / self.shares.electorate.unit)
-        assert course is not None
-        return Raised(course, 0, None, course.ties)
+            return raised(run, *self.starts(), lambda shares_run: self.within(shares_run.projects))
+        shares_run = run(self._share / self.shares.electorate.unit)
+        assert shares_run is not None
+        return Raised(shares_run, 0, None, shares_run.ties)
 
     @property
     def _share(self) -> Fraction:
@@ -124,55 +128,61 @@ class Method:
         """Return the first per-voter budget and its increment for Equal Shares with stepwise raising (Add1), in the
         integer cost unit.
         """
-        whole, unit = Fraction(self.standing.rule.whole), self.shares.electorate.unit
-        return floor(self._share / whole) * whole / unit, Fraction(self.step) / unit
+        rounding_unit, unit = Fraction(self.standing.rule.whole), self.shares.electorate.unit
+        return floor(self._share / rounding_unit) * rounding_unit / unit, Fraction(self.step) / unit
 
     def within(self, projects: Sequence[int]) -> bool:
         """Return whether the purchases fit the budget; only the last may exceed it, by at most the overshoot
         allowance.
         """
-        budget, over = self.standing.data.budget, self.standing.rule.overshoot
-        costs = [self.standing.data.projects[place].cost for place in projects]
+        budget, overshoot = self.standing.data.budget, self.standing.rule.overshoot
+        costs = [self.standing.data.projects[index].cost for index in projects]
         spent = sum(costs)
-        return spent <= budget or (spent <= budget + over * budget and spent - costs[-1] <= budget)
+        return spent <= budget or (spent <= budget + overshoot * budget and spent - costs[-1] <= budget)
 
     def _project(self, bought: Bought) -> Project:
         """Return the project that a purchase refers to."""
         return self.standing.data.projects[bought.project]
 
-    def _purchases(self, course: SharesRun) -> list[AllocationStep]:
+    def _purchases(self, shares_run: SharesRun) -> list[AllocationStep]:
         """Return an allocation step for each purchase, with the budget that remained before it."""
-        turns = []
+        steps = []
         remaining = self.standing.data.budget
-        for bought in course.bought:
+        for bought in shares_run.bought:
             project = self._project(bought)
-            turns.append(
+            steps.append(
                 AllocationStep(
                     project.id, "bought" if project.cost <= remaining else "bought_over", remaining
                 )
             )
             remaining -= project.cost
-        return turns
+        return steps
 
-    def _completion(self, places: Sequence[int], rank: Sequence[int]) -> Completion:
-        """Run the greedy completion on the projects not bought (`places` are bought), with the leftover budget and
+    def _completion(self, bought_indexes: Sequence[int], rank: Sequence[int]) -> Completion:
+        """Run the greedy completion on the projects not bought (`bought_indexes` are bought), with the leftover budget and
         allowance.
         """
-        standing = self.standing
-        bought = {standing.data.projects[place].id: standing.data.projects[place].cost for place in places}
-        contest = [p for p in standing.data.projects if not p.withdrawn and p.id not in bought]
-        contest.sort(key=lambda p: (-standing.scores[p.id], rank[standing.places[p.id]]))
-        left = standing.data.budget - sum(bought.values())
-        terms = Terms(False, standing.rule.groups())
-        taken = {group: name for name in bought for group in terms.groups.get(name, ())}
-        allowance = standing.rule.overshoot * standing.data.budget if left >= 0 else 0
-        _, purses = spend(BudgetState(max(0, left), allowance, taken=taken), terms, contest)
-        return Completion(tuple(contest), tuple(purses), terms)
+        scored = self.standing
+        bought = {
+            scored.data.projects[index].id: scored.data.projects[index].cost for index in bought_indexes
+        }
+        candidates = [
+            project for project in scored.data.projects if not project.withdrawn and project.id not in bought
+        ]
+        candidates.sort(key=lambda project: (-scored.scores[project.id], rank[scored.places[project.id]]))
+        remaining = scored.data.budget - sum(bought.values())
+        terms = Terms(False, scored.rule.groups())
+        taken_groups = {group: name for name in bought for group in terms.groups.get(name, ())}
+        allowance = scored.rule.overshoot * scored.data.budget if remaining >= 0 else 0
+        _, budget_states = spend(
+            BudgetState(max(0, remaining), allowance, taken=taken_groups), terms, candidates
+        )
+        return Completion(tuple(candidates), tuple(budget_states), terms)
 
     def _rest(
         self,
-        course: SharesRun,
-        turns: list[AllocationStep],
+        shares_run: SharesRun,
+        steps: list[AllocationStep],
         completion: Completion | None,
         rank: Sequence[int],
     ) -> list[AllocationStep]:
@@ -181,40 +191,57 @@ class Method:
         """
         data = self.standing.data
         if completion is not None:
-            found = []
-            for project, purse in zip(completion.contest, completion.purses, strict=False):
-                turn = purse.look(completion.terms, project.id, project.cost)
-                found.append(_completed(turn))
-            left = completion.purses[-1].remaining
+            rest_steps = []
+            for project, budget_state in zip(completion.contest, completion.purses, strict=False):
+                step = budget_state.look(completion.terms, project.id, project.cost)
+                rest_steps.append(_completed(step))
+            remaining = completion.purses[-1].remaining
         else:
-            bought = {turn.project for turn in turns}
-            left = max(0, data.budget - sum(self._project(one).cost for one in course.bought))
-            rest = [p for p in data.projects if not p.withdrawn and p.id not in bought]
-            rest.sort(key=lambda p: (-self.standing.scores[p.id], rank[self.standing.places[p.id]]))
-            found = [self._unbought(course, project, left) for project in rest]
-        return found + [AllocationStep(p.id, "withdrawn", left) for p in data.projects if p.withdrawn]
+            bought = {step.project for step in steps}
+            remaining = max(
+                0, data.budget - sum(self._project(purchase).cost for purchase in shares_run.bought)
+            )
+            unbought = [
+                project for project in data.projects if not project.withdrawn and project.id not in bought
+            ]
+            unbought.sort(
+                key=lambda project: (
+                    -self.standing.scores[project.id],
+                    rank[self.standing.places[project.id]],
+                )
+            )
+            rest_steps = [self._unbought(shares_run, project, remaining) for project in unbought]
+        return rest_steps + [
+            AllocationStep(project.id, "withdrawn", remaining)
+            for project in data.projects
+            if project.withdrawn
+        ]
 
-    def _unbought(self, course: SharesRun, project: Project, left: Number) -> AllocationStep:
+    def _unbought(self, shares_run: SharesRun, project: Project, remaining: Number) -> AllocationStep:
         """Return the allocation step for a project that was not bought: unaffordable, or excluded by another
         project.
         """
-        by = course.excluded.get(self.standing.places[project.id])
-        if by is None:
-            return AllocationStep(project.id, "unaffordable", left)
+        exclusion = shares_run.excluded.get(self.standing.places[project.id])
+        if exclusion is None:
+            return AllocationStep(project.id, "unaffordable", remaining)
         return AllocationStep(
-            project.id, "excluded", left, by=self.standing.data.projects[by[0]].id, group=by[1]
+            project.id,
+            "excluded",
+            remaining,
+            by=self.standing.data.projects[exclusion[0]].id,
+            group=exclusion[1],
         )
 
 
-def _completed(turn: AllocationStep) -> AllocationStep:
+def _completed(step: AllocationStep) -> AllocationStep:
     """Relabel a project's ``funded`` outcome as ``completed``, meaning funded from the budget that Equal Shares
     left over; return other outcomes unchanged.
     """
-    if turn.outcome == "funded":
-        return AllocationStep(turn.project, "completed", turn.remaining)
-    if turn.outcome == "funded_over":
-        return AllocationStep(turn.project, "completed_over", turn.remaining)
-    return turn
+    if step.outcome == "funded":
+        return AllocationStep(step.project, "completed", step.remaining)
+    if step.outcome == "funded_over":
+        return AllocationStep(step.project, "completed_over", step.remaining)
+    return step
 
 
 def allocate(standing: ScoredRound, *, rising: bool, completed: bool) -> Allocation:
@@ -245,10 +272,10 @@ def _trace(method: Method, outcome: Outcome) -> Trace:
     """Build the record of an Equal Shares count (per-voter budget, purchases, raises, greedy completion), with
     amounts converted back to the round's unit.
     """
-    unit, found = method.shares.electorate.unit, outcome.found
+    unit, result = method.shares.electorate.unit, outcome.found
     costs = [project.cost for project in method.standing.data.projects]
 
-    def purchase(bought: Bought) -> Purchase:
+    def to_purchase(bought: Bought) -> Purchase:
         """Convert an internal purchase record to a `Purchase` in the round's own currency units."""
         cost, price = costs[bought.project], bought.price * unit
         name = method.standing.data.projects[bought.project].id
@@ -257,10 +284,10 @@ def _trace(method: Method, outcome: Outcome) -> Trace:
 
     return Trace(
         voters=method.standing.data.cast,
-        start=found.course.start * unit,
-        purchases=tuple(purchase(bought) for bought in found.course.bought),
-        raises=found.raises,
+        start=result.course.start * unit,
+        purchases=tuple(to_purchase(bought) for bought in result.course.bought),
+        raises=result.raises,
         step=method.step if method.rising else None,
-        dearer=None if found.beyond is None else sum(costs[place] for place in found.beyond.projects),
+        dearer=None if result.beyond is None else sum(costs[index] for index in result.beyond.projects),
         completion=outcome.completion,
     )

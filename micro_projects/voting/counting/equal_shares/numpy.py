@@ -47,12 +47,12 @@ LEAST = 1e-300
 _Living = tuple[Places, Floats, float]
 
 
-def _total(amounts: Floats, of: Mask) -> float:
+def _total(amounts: Floats, mask: Mask) -> float:
     """Sum the `amounts` selected by the mask.
 
     Large arrays avoid the matrix product, whose threads cost more than they save.
     """
-    return float(amounts @ of) if len(amounts) < 8192 else float((amounts * of).sum())
+    return float(amounts @ mask) if len(amounts) < 8192 else float((amounts * mask).sum())
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,21 +82,21 @@ class Shares:
     def of(cls, data: RoundData, electorate: Electorate) -> Shares:
         """Index the distinct ballots in `data` by the projects they support."""
         count = len(data.ballots)
-        places = {project.id: place for place, project in enumerate(data.projects)}
-        named = [ballot.projects for ballot, _ in data.ballots]
-        lengths = np.fromiter(map(len, named), np.intp, count)
-        listed = map(places.__getitem__, chain.from_iterable(named))
-        projects = np.fromiter(listed, np.intp, int(lengths.sum()))
+        indexes = {project.id: index for index, project in enumerate(data.projects)}
+        choices = [ballot.projects for ballot, _ in data.ballots]
+        lengths = np.fromiter(map(len, choices), np.intp, count)
+        choice_indexes = map(indexes.__getitem__, chain.from_iterable(choices))
+        projects = np.fromiter(choice_indexes, np.intp, int(lengths.sum()))
         ballots = np.repeat(np.arange(count), lengths)
         if data.form == "points":
             points = chain.from_iterable(ballot.points for ballot, _ in data.ballots)
-            given = np.fromiter((n > 0 for n in points), np.bool_, len(projects))
-            projects, ballots = projects[given], ballots[given]
+            has_points = np.fromiter((amount > 0 for amount in points), np.bool_, len(projects))
+            projects, ballots = projects[has_points], ballots[has_points]
         supports = np.zeros((len(data.projects), count), np.bool_)
         supports[projects, ballots] = True
         weights = np.fromiter(map(itemgetter(1), data.ballots), np.float64, count)
         backers = tuple(line.nonzero()[0] for line in supports)
-        return cls(electorate, weights, backers, tuple(int(weights[part].sum()) for part in backers))
+        return cls(electorate, weights, backers, tuple(int(weights[rows].sum()) for rows in backers))
 
     def votes(self, project: int) -> int:
         """Return the number of voters who support the project."""
@@ -111,7 +111,9 @@ class Shares:
         between provably makes the same purchases.
         """
         voters = {project: self.votes(project) for project in self.electorate.open}
-        return self.fresh(start, rank).go({project: n for project, n in voters.items() if n}, lower, prove)
+        return self.fresh(start, rank).go(
+            {project: votes for project, votes in voters.items() if votes}, lower, prove
+        )
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
         """Return a new Equal Shares run in which every voter has the balance `start` and nothing is bought yet."""
@@ -162,55 +164,65 @@ class _Run(Run):
         cost = self.costs[project]
         if not cost:
             return Look(project, 0.0, 0.0, exact=Fraction(0))
-        living, money = self._living(project)
-        backers, weights, everybody = living
-        sums = weights * money
-        if not self._affordable(cost, living, float(sums.sum())):
+        active, balances = self._living(project)
+        backers, weights, voter_count = active
+        sums = weights * balances
+        if not self._affordable(cost, active, float(sums.sum())):
             return None
         price, votes = float(cost), self.votes[project]
-        top = float(known) * price * NEAR
-        poor = money < top
-        lost = _total(weights, poor)
+        cutoff = float(known) * price * NEAR
+        poor = balances < cutoff
+        poor_count = _total(weights, poor)
         while True:
-            rich = everybody - lost
-            if rich <= 0:
+            rich_count = voter_count - poor_count
+            if rich_count <= 0:
                 return self._exact_look(project, backers, 0.0, inf)
-            poors = _total(sums, poor)
-            each = (price - poors) / rich
-            error = self._error(lost, rich, price, each, len(money))
-            low: Bound = (each - error) / price * NEAR
-            floor = (float(low), (votes - rich) / (rich * price) / NEAR)
+            poor_total = _total(sums, poor)
+            voter_price = (price - poor_total) / rich_count
+            error = self._error(poor_count, rich_count, price, voter_price, len(balances))
+            low: Bound = (voter_price - error) / price * NEAR
+            floor = (float(low), (votes - rich_count) / (rich_count * price) / NEAR)
             low = max(known, low)
             if low > ceiling:
                 return Look(project, low, inf, floor=floor)
-            before, bound = lost, top
-            top = max(top, each + error)
-            poor = money < top
-            lost = _total(weights, poor)
-            if lost == before:
+            previous_count, previous_cutoff = poor_count, cutoff
+            cutoff = max(cutoff, voter_price + error)
+            poor = balances < cutoff
+            poor_count = _total(weights, poor)
+            if poor_count == previous_count:
                 break
-        if bound > each - error and _total(weights, money < each - error) != lost:
-            return self._exact_look(project, backers, each - error, each + error)
-        seen = _Seen(backers, money, poor, int(rich), bool(poors))
-        if not poors:  # Every supporter with money pays equally: ρ = 1/votes.
-            return Look(project, 1 / rich * NEAR, 1 / rich / NEAR, int(rich), floor=floor, seen=seen)
-        return Look(project, low, (each + error) / price / NEAR, floor=floor, seen=seen)
+        if (
+            previous_cutoff > voter_price - error
+            and _total(weights, balances < voter_price - error) != poor_count
+        ):
+            return self._exact_look(project, backers, voter_price - error, voter_price + error)
+        payer_split = _Seen(backers, balances, poor, int(rich_count), bool(poor_total))
+        if not poor_total:  # Every supporter with money pays equally: ρ = 1/votes.
+            return Look(
+                project,
+                1 / rich_count * NEAR,
+                1 / rich_count / NEAR,
+                int(rich_count),
+                floor=floor,
+                seen=payer_split,
+            )
+        return Look(project, low, (voter_price + error) / price / NEAR, floor=floor, seen=payer_split)
 
     def _living(self, project: int) -> tuple[_Living, Floats]:
         """Return the project's (supporting ballots, their voter counts, total voters) and each ballot's balance.
 
         Ballots with nothing left are pruned once they make up more than a quarter.
         """
-        found = self.living.get(project)
-        if found is None:
+        active = self.living.get(project)
+        if active is None:
             backers = self.shares.backers[project]
-            found = self.living[project] = (backers, self.weights[backers], float(self.votes[project]))
-        money = self.money[found[0]]
-        if 4 * np.count_nonzero(money) < 3 * len(money):
-            left = np.flatnonzero(money)
-            weights, money = found[1][left], money[left]
-            found = self.living[project] = (found[0][left], weights, float(weights.sum()))
-        return found, money
+            active = self.living[project] = (backers, self.weights[backers], float(self.votes[project]))
+        balances = self.money[active[0]]
+        if 4 * np.count_nonzero(balances) < 3 * len(balances):
+            nonzero = np.flatnonzero(balances)
+            weights, balances = active[1][nonzero], balances[nonzero]
+            active = self.living[project] = (active[0][nonzero], weights, float(weights.sum()))
+        return active, balances
 
     def _error(self, poor: float, rich: float, cost: float, price: float, count: int) -> float:
         """Return the rounding error bound for an Equal Shares price computed in floats, where `rich` voters pay it
@@ -218,15 +230,15 @@ class _Run(Run):
         """
         return 2 * ((poor * self.slip + (count + 8) * ULP * cost) / rich + 4 * ULP * price) + self.slip
 
-    def _affordable(self, cost: int, living: _Living, total: float) -> bool:
+    def _affordable(self, cost: int, active: _Living, total: float) -> bool:
         """Return whether the supporters' combined balance covers `cost`, using integers if the float `total` is too
         close.
         """
         price = float(cost)
-        error = 2 * (living[2] * self.slip + (len(living[0]) + 8) * ULP * max(total, price))
+        error = 2 * (active[2] * self.slip + (len(active[0]) + 8) * ULP * max(total, price))
         if abs(total - price) > error:
             return total > price
-        return self.owned(living[0]) >= cost * self.denominator
+        return self.owned(active[0]) >= cost * self.denominator
 
     # Exact integer arithmetic
 
@@ -239,18 +251,24 @@ class _Run(Run):
         over the common denominator.
         """
         weights = self.weights[backers]
-        found = self.start * int(weights.sum())
+        balance = self.start * int(weights.sum())
         paid = weights @ self.marks.take(backers, axis=0)[:, : len(self.prices)]
         for (growth, price), voters in zip(self.prices, paid.tolist(), strict=True):
-            found = found * growth - price * int(voters)
-        return found
+            balance = balance * growth - price * int(voters)
+        return balance
 
     def _exact_look(self, project: int, backers: Places, low: float, high: float) -> Look:
         """Compute a project's price per unit of cost (rho) exactly, with float bounds around it."""
-        rest, payers, full = self._divide(project, backers, low, high)
-        rho = Fraction(rest, payers * self.denominator * self.costs[project])
-        near = float(rho)
-        return Look(project, near * NEAR, near / NEAR, 0 if self.money[backers[~full]].any() else payers, rho)
+        remaining_cost, payers, full = self._divide(project, backers, low, high)
+        rho = Fraction(remaining_cost, payers * self.denominator * self.costs[project])
+        approximate = float(rho)
+        return Look(
+            project,
+            approximate * NEAR,
+            approximate / NEAR,
+            0 if self.money[backers[~full]].any() else payers,
+            rho,
+        )
 
     def _divide(self, project: int, backers: Places, low: float, high: float) -> tuple[int, int, Mask]:
         """Split a project's cost exactly among its Equal Shares supporters. Return the cost left for those who pay
@@ -259,21 +277,24 @@ class _Run(Run):
         The price is at least `low`, so anyone with less pays all they have. Balances between `low` and `high` are
         sorted exactly; those above are examined only if the price may reach them.
         """
-        money = self.money[backers]
+        balances = self.money[backers]
         while True:
-            full = (money >= low) & (money > 0)
-            rest = self.costs[project] * self.denominator - self.owned(backers[~full])
+            full = (balances >= low) & (balances > 0)
+            remaining_cost = self.costs[project] * self.denominator - self.owned(backers[~full])
             payers = int(self.weights[backers[full]].sum())
-            for amount, members in self._amounts(backers, np.flatnonzero(full & (money < high))):
-                if amount * payers >= rest:
+            for amount, members in self._amounts(backers, np.flatnonzero(full & (balances < high))):
+                if amount * payers >= remaining_cost:
                     break
                 weight = int(self.weights[backers[members]].sum())
-                rest -= amount * weight
+                remaining_cost -= amount * weight
                 payers -= weight
                 full[members] = False
-            beyond = money[money >= high]
-            if not len(beyond) or rest / (payers * self.denominator) / NEAR + 2 * self.slip < beyond.min():
-                return rest, payers, full
+            richer_balances = balances[balances >= high]
+            if (
+                not len(richer_balances)
+                or remaining_cost / (payers * self.denominator) / NEAR + 2 * self.slip < richer_balances.min()
+            ):
+                return remaining_cost, payers, full
             high = inf
 
     def _amounts(self, backers: Places, members: Places) -> list[tuple[int, Places]]:
@@ -283,19 +304,22 @@ class _Run(Run):
         if not self.prices:
             return [(self.start, members)]
         table = self.marks.take(backers[members], axis=0)[:, : len(self.prices)]
-        kinds, which = np.unique(table, axis=0, return_inverse=True)
-        which = which.reshape(-1)
-        found = [(self._amount(kinds[kind]), members[which == kind]) for kind in range(len(kinds))]
-        return sorted(found, key=lambda one: one[0])
+        patterns, pattern_indexes = np.unique(table, axis=0, return_inverse=True)
+        pattern_indexes = pattern_indexes.reshape(-1)
+        groups = [
+            (self._amount(patterns[pattern]), members[pattern_indexes == pattern])
+            for pattern in range(len(patterns))
+        ]
+        return sorted(groups, key=lambda pair: pair[0])
 
     def _amount(self, paid: NDArray[Any]) -> int:
         """Return the balance, over the common denominator, of a voter who paid in full the prices flagged in
         `paid`.
         """
-        found = self.start
-        for (growth, price), did in zip(self.prices, paid, strict=True):
-            found = found * growth - (price if did else 0)
-        return found
+        balance = self.start
+        for (growth, price), was_paid in zip(self.prices, paid, strict=True):
+            balance = balance * growth - (price if was_paid else 0)
+        return balance
 
     def rho(self, look: Look) -> Fraction:
         """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, computing and
@@ -310,12 +334,12 @@ class _Run(Run):
         assert look.exact is not None
         return look.exact
 
-    def _between(self, look: Look) -> tuple[float, float]:
+    def _between(self, bounds: Look) -> tuple[float, float]:
         """Return balances (low, high): a supporter below low pays all they have; one at or above high pays the full
         price.
         """
-        cost = float(self.costs[look.project])
-        return float(look.low) * cost * NEAR - self.slip, float(look.high) * cost / NEAR + self.slip
+        cost = float(self.costs[bounds.project])
+        return float(bounds.low) * cost * NEAR - self.slip, float(bounds.high) * cost / NEAR + self.slip
 
     def pay(self, look: Look) -> Bought:
         """Charge each supporter the exact price, or their whole balance if less, and update the float balances."""
@@ -323,35 +347,49 @@ class _Run(Run):
             backers = self.shares.backers[look.project]
             self._enter(backers, backers[:0], 1, 0)
             return Bought(look.project, 0, 1, self.votes[look.project], 0, 0.0, 0)
-        rest, payers, full, emptied = self._shared(look)
-        common = gcd(rest, payers)
-        self._enter(full, emptied, payers // common, rest // common)
+        remaining_cost, payers, full, emptied = self._shared(look)
+        divisor = gcd(remaining_cost, payers)
+        self._enter(full, emptied, payers // divisor, remaining_cost // divisor)
         self.slip += self.unit_slip
-        left = self.money[full] - rest // common / self.denominator
-        self.money[full] = np.maximum(left, LEAST)
+        new_balances = self.money[full] - remaining_cost // divisor / self.denominator
+        self.money[full] = np.maximum(new_balances, LEAST)
         if look.seen is None:  # Otherwise every payer has more than the price by more than the float error.
-            for amount, members in self._amounts(full, np.flatnonzero(left <= 2 * self.slip)):
+            for amount, members in self._amounts(full, np.flatnonzero(new_balances <= 2 * self.slip)):
                 if not amount:
                     self.money[full[members]] = 0
         self.money[emptied] = 0
-        part = int(self.weights[emptied].sum())
-        return Bought(look.project, rest // common, self.denominator, payers, part, look.high, look.votes)
+        partial_payers = int(self.weights[emptied].sum())
+        return Bought(
+            look.project,
+            remaining_cost // divisor,
+            self.denominator,
+            payers,
+            partial_payers,
+            look.high,
+            look.votes,
+        )
 
-    def _shared(self, look: Look) -> tuple[int, int, Places, Places]:
+    def _shared(self, bounds: Look) -> tuple[int, int, Places, Places]:
         """Work out who pays for an Equal Shares purchase.
 
         Return the cost left for full payers (times the common denominator), their number, their ballots, and the
         ballots whose balance is used up.
         """
-        seen: _Seen | None = look.seen
-        if seen is None:
-            backers = self.living[look.project][0]
-            rest, payers, full = self._divide(look.project, backers, *self._between(look))
+        payer_split: _Seen | None = bounds.seen
+        if payer_split is None:
+            backers = self.living[bounds.project][0]
+            remaining_cost, payers, full = self._divide(bounds.project, backers, *self._between(bounds))
             emptied = backers[~full]
-            return rest, payers, backers[full], emptied[self.money[emptied] > 0]
-        emptied = seen.backers[seen.poor & (seen.money > 0)] if seen.part else seen.backers[:0]
-        rest = self.costs[look.project] * self.denominator - (self._kept(emptied) if seen.part else 0)
-        return rest, seen.payers, seen.backers[~seen.poor], emptied
+            return remaining_cost, payers, backers[full], emptied[self.money[emptied] > 0]
+        emptied = (
+            payer_split.backers[payer_split.poor & (payer_split.money > 0)]
+            if payer_split.part
+            else payer_split.backers[:0]
+        )
+        remaining_cost = self.costs[bounds.project] * self.denominator - (
+            self._kept(emptied) if payer_split.part else 0
+        )
+        return remaining_cost, payer_split.payers, payer_split.backers[~payer_split.poor], emptied
 
     def _enter(self, payers: Places, emptied: Places, growth: int, price: int) -> None:
         """Record an Equal Shares purchase in the exact integer accounts: who paid in full, whose balance was used
@@ -374,12 +412,12 @@ class _Run(Run):
         A partial payer paid the start minus the prices they had paid in full.
         """
         backers = self.shares.backers[project]
-        found = []
+        totals = []
         denominator = self.course.start.denominator
         payers = self.weights[backers] @ self.marks.take(backers, axis=0)[:, : len(self.prices)]
-        for (growth, price), voters, part in zip(self.prices, payers.tolist(), self.parts, strict=True):
+        for (growth, price), voters, emptied in zip(self.prices, payers.tolist(), self.parts, strict=True):
             denominator *= growth
-            full = Fraction(price, denominator) * int(voters)
-            some = self._kept(np.intersect1d(backers, part, assume_unique=True))
-            found.append(full + Fraction(some, self.denominator))
-        return found
+            full_total = Fraction(price, denominator) * int(voters)
+            partial_total = self._kept(np.intersect1d(backers, emptied, assume_unique=True))
+            totals.append(full_total + Fraction(partial_total, self.denominator))
+        return totals

@@ -22,16 +22,16 @@ class Shares:
     @classmethod
     def of(cls, data: RoundData, electorate: Electorate) -> Shares:
         """Index the distinct ballots in `data` by the projects they support."""
-        found: list[list[int]] = [[] for _ in data.projects]
-        places = {project.id: place for place, project in enumerate(data.projects)}
+        backers: list[list[int]] = [[] for _ in data.projects]
+        indexes = {project.id: index for index, project in enumerate(data.projects)}
         for number, (ballot, _) in enumerate(data.ballots):
             for project in backed(data, ballot):
-                found[places[project]].append(number)
-        return cls(electorate, tuple(times for _, times in data.ballots), tuple(map(tuple, found)))
+                backers[indexes[project]].append(number)
+        return cls(electorate, tuple(times for _, times in data.ballots), tuple(map(tuple, backers)))
 
     def votes(self, project: int) -> int:
         """Return the number of voters who support the project."""
-        return sum(self.weights[n] for n in self.backers[project])
+        return sum(self.weights[row] for row in self.backers[project])
 
     def run(
         self, start: Fraction, rank: Sequence[int], lower: SharesRun | None = None, prove: bool = False
@@ -42,9 +42,12 @@ class Shares:
         between provably makes the same purchases.
         """
         voters = {
-            project: sum(self.weights[n] for n in self.backers[project]) for project in self.electorate.open
+            project: sum(self.weights[row] for row in self.backers[project])
+            for project in self.electorate.open
         }
-        return self.fresh(start, rank).go({project: n for project, n in voters.items() if n}, lower, prove)
+        return self.fresh(start, rank).go(
+            {project: votes for project, votes in voters.items() if votes}, lower, prove
+        )
 
     def fresh(self, start: Fraction, rank: Sequence[int] = ()) -> Run:
         """Return a new Equal Shares run in which every voter has the balance `start` and nothing is bought yet."""
@@ -79,19 +82,19 @@ class _Run(Run):
         backers, weights = self.shares.backers[project], self.shares.weights
         if not cost:
             return Look(project, Fraction(0), Fraction(0), exact=Fraction(0))
-        if sum(self.left[n] * weights[n] for n in backers) < cost:
+        if sum(self.left[row] * weights[row] for row in backers) < cost:
             return None
-        rest, payers = Fraction(cost), sum(weights[n] for n in backers)
-        poor = False
+        remaining_cost, payers = Fraction(cost), sum(weights[row] for row in backers)
+        has_partial_payers = False
         for number in sorted(backers, key=self.left.__getitem__):
-            left, weight = self.left[number], weights[number]
-            if left * payers >= rest:
+            balance, weight = self.left[number], weights[number]
+            if balance * payers >= remaining_cost:
                 break
-            poor = poor or left > 0
-            rest -= left * weight
+            has_partial_payers = has_partial_payers or balance > 0
+            remaining_cost -= balance * weight
             payers -= weight
-        rho = rest / (payers * cost)
-        return Look(project, rho, rho, 0 if poor else payers, rho)
+        rho = remaining_cost / (payers * cost)
+        return Look(project, rho, rho, 0 if has_partial_payers else payers, rho)
 
     def rho(self, look: Look) -> Fraction:
         """Return the evaluated project's exact Equal Shares price per supporter per unit of cost, already stored in
@@ -103,24 +106,35 @@ class _Run(Run):
     def pay(self, look: Look) -> Bought:
         """Charge each supporter the price, or their whole balance if less, and return the purchase."""
         price = self.rho(look) * self.costs[look.project]
-        full = part = 0
+        full_payers = partial_payers = 0
         payments = {}
         for number in self.shares.backers[look.project]:
-            left, weight = self.left[number], self.shares.weights[number]
-            full += weight if left >= price else 0
-            part += weight if 0 < left < price else 0
-            payments[number] = min(left, price)
-            self.left[number] = left - payments[number]
+            balance, weight = self.left[number], self.shares.weights[number]
+            full_payers += weight if balance >= price else 0
+            partial_payers += weight if 0 < balance < price else 0
+            payments[number] = min(balance, price)
+            self.left[number] = balance - payments[number]
         self.payments.append(payments)
-        return Bought(look.project, price.numerator, price.denominator, full, part, look.high, look.votes)
+        return Bought(
+            look.project,
+            price.numerator,
+            price.denominator,
+            full_payers,
+            partial_payers,
+            look.high,
+            look.votes,
+        )
 
     def together(self, project: int) -> Fraction:
         """Return the combined balance of the project's supporters."""
-        return sum((self.left[n] * self.shares.weights[n] for n in self.shares.backers[project]), Fraction(0))
+        return sum(
+            (self.left[row] * self.shares.weights[row] for row in self.shares.backers[project]), Fraction(0)
+        )
 
     def paid(self, project: int) -> list[Fraction]:
         """Return the total that the project's supporters paid towards each purchase so far."""
         backers, weights = self.shares.backers[project], self.shares.weights
         return [
-            sum((one.get(n, Fraction(0)) * weights[n] for n in backers), Fraction(0)) for one in self.payments
+            sum((payment.get(row, Fraction(0)) * weights[row] for row in backers), Fraction(0))
+            for payment in self.payments
         ]

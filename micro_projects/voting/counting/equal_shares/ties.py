@@ -81,54 +81,62 @@ class Trials:
 
         Once the recount limit is used up, a tie that a random draw would decide is assumed to matter.
         """
-        for instead in self._worth_trying(choice):
-            rest = tuple(place for place in (choice.first, *choice.rest) if place != instead)
-            now = Choice(instead, rest, choice.rho)
-            rank = self._order([*kept, now])
+        for alternative in self._worth_trying(choice):
+            rest = tuple(index for index in (choice.first, *choice.rest) if index != alternative)
+            new_choice = Choice(alternative, rest, choice.rho)
+            rank = self._order([*kept, new_choice])
             if rank is None:
                 continue  # The preserved choices already decide this tie.
             if not self.left:
-                return Trial(rank, (*made, now), self.count(self.rank)) if self.cautious else None
+                return Trial(rank, (*made, new_choice), self.count(self.rank)) if self.cautious else None
             self.left -= 1
             outcome = self.count(rank)
             if frozenset(outcome.winners) != self.used:
-                return Trial(rank, (*made, now), outcome)
-            ahead = [*kept, now]
-            for later in outcome.found.ties:
-                if found := self.differing(later, ahead, (*made, now)):
-                    return found
-                ahead.append(later)
-            if last := self.completing(outcome):
+                return Trial(rank, (*made, new_choice), outcome)
+            fixed_choices = [*kept, new_choice]
+            for later_choice in outcome.found.ties:
+                if trial := self.differing(later_choice, fixed_choices, (*made, new_choice)):
+                    return trial
+                fixed_choices.append(later_choice)
+            if completion_choices := self.completing(outcome):
                 # On a contradiction, require a draw anyway; at worst it is unnecessary.
-                rank = self._order([*ahead, *last]) or rank
-                return Trial(rank, (*made, now, *last), self.count(rank))
+                rank = self._order([*fixed_choices, *completion_choices]) or rank
+                return Trial(rank, (*made, new_choice, *completion_choices), self.count(rank))
         return None
 
     def _worth_trying(self, choice: Choice) -> Iterator[int]:
         """Yield the tied alternatives to the chosen project that could lead to different winners."""
         tied = (choice.first, *choice.rest)
-        free = {one for one in tied if not any(self.related(one, two) for two in tied if two != one)}
-        if choice.first not in free:
-            yield from (one for one in choice.rest if one not in free and self.among(choice.first, one))
+        independent = {
+            project
+            for project in tied
+            if not any(self.related(project, other) for other in tied if other != project)
+        }
+        if choice.first not in independent:
+            yield from (
+                project
+                for project in choice.rest
+                if project not in independent and self.among(choice.first, project)
+            )
 
     def _order(self, choices: Sequence[Choice]) -> list[int] | None:
         """Return the used ranking changed as little as needed to satisfy `choices`, or None if they contradict each
         other.
         """
-        before: dict[int, set[int]] = {}
+        predecessors: dict[int, set[int]] = {}
         for choice in choices:
-            for place in choice.rest:
-                before.setdefault(place, set()).add(choice.first)
+            for index in choice.rest:
+                predecessors.setdefault(index, set()).add(choice.first)
         waiting = sorted(range(len(self.rank)), key=self.rank.__getitem__)
         placed: set[int] = set()
         rank = [0] * len(waiting)
         while waiting:
-            free = next((place for place in waiting if before.get(place, placed) <= placed), None)
-            if free is None:
+            next_index = next((index for index in waiting if predecessors.get(index, placed) <= placed), None)
+            if next_index is None:
                 return None
-            rank[free] = len(placed)
-            waiting.remove(free)
-            placed.add(free)
+            rank[next_index] = len(placed)
+            waiting.remove(next_index)
+            placed.add(next_index)
         return rank
 
 
@@ -144,41 +152,41 @@ def decided_ties(
     Ties that the random draw could decide are reported separately from those decided by cost.
     """
     costs = [project.cost for project in standing.data.projects]
-    kinds: list[tuple[TieRule, Callable[[int, int], bool]]] = [(standing.ties.rule, lambda one, two: True)]
+    kinds: list[tuple[TieRule, Callable[[int, int], bool]]] = [(standing.ties.rule, lambda left, right: True)]
     if standing.ties.rule == "lot":
         kinds = [
-            ("lot", lambda one, two: costs[one] == costs[two]),
-            ("cost", lambda one, two: costs[one] != costs[two]),
+            ("lot", lambda left, right: costs[left] == costs[right]),
+            ("cost", lambda left, right: costs[left] != costs[right]),
         ]
-    used = frozenset(outcome.winners)
-    found: list[Tie] = []
-    for kind, among in kinds:
-        trials = Trials(rank, used, count, related, among, cautious=kind == "lot")
+    winners = frozenset(outcome.winners)
+    ties: list[Tie] = []
+    for kind, is_comparable in kinds:
+        trials = Trials(rank, winners, count, related, is_comparable, cautious=kind == "lot")
         if kind == "lot" and standing.ties.joint:
-            trials.completing = lambda other: _completing(standing, outcome, other)
-        kept: list[Choice] = []
+            trials.completing = lambda other_outcome: _completing(standing, outcome, other_outcome)
+        fixed_choices: list[Choice] = []
         for choice in outcome.found.ties:
-            if other := trials.differing(choice, kept):
-                places = _equals(standing, kind, other)
+            if trial := trials.differing(choice, fixed_choices):
+                indexes = _equals(standing, kind, trial)
                 if kind == "lot":
-                    places |= _passed(standing, trials, other, places)
-                found.append(_report(standing, kind, outcome, rank, other, places))
-            kept.append(choice)
-    return found
+                    indexes |= _passed(standing, trials, trial, indexes)
+                ties.append(_report(standing, kind, outcome, rank, trial, indexes))
+            fixed_choices.append(choice)
+    return ties
 
 
 def completion_ties(standing: ScoredRound, completion: Completion) -> list[Tie]:
     """Return the ties in the greedy completion that affected the winners."""
-    found: list[Tie] = []
-    at = 0
-    for _, equal in groupby(completion.contest, key=lambda p: standing.scores[p.id]):
-        group = list(equal)
-        found += ties_that_mattered(standing, completion.purses[at], completion.terms, group)
-        at += len(group)
-    return found
+    ties: list[Tie] = []
+    position = 0
+    for _, same_score in groupby(completion.contest, key=lambda project: standing.scores[project.id]):
+        group = list(same_score)
+        ties += ties_that_mattered(standing, completion.purses[position], completion.terms, group)
+        position += len(group)
+    return ties
 
 
-def _completing(standing: ScoredRound, used: Outcome, other: Outcome) -> list[Choice]:
+def _completing(scored: ScoredRound, used: Outcome, other: Outcome) -> list[Choice]:
     """Return tie decisions under which a random draw changes what the Equal Shares recount `other` funds from its
     leftover budget.
 
@@ -187,70 +195,79 @@ def _completing(standing: ScoredRound, used: Outcome, other: Outcome) -> list[Ch
     """
     if other.completion is None or set(other.found.course.projects) == set(used.found.course.projects):
         return []
-    for tie in completion_ties(standing, other.completion):
+    for tie in completion_ties(scored, other.completion):
         if tie.decided_by == "lot":
-            order = [standing.places[name] for name in tie.other_order]
-            return [Choice(first, tuple(order[at:])) for at, first in enumerate(order[:-1], start=1)]
+            order = [scored.places[name] for name in tie.other_order]
+            return [
+                Choice(first, tuple(order[position:])) for position, first in enumerate(order[:-1], start=1)
+            ]
     return []
 
 
-def _equals(standing: ScoredRound, kind: TieRule, other: Trial) -> set[int]:
-    """Return the indexes of the projects in the ties that the recount `other` decided differently; for a random
+def _equals(scored: ScoredRound, kind: TieRule, trial: Trial) -> set[int]:
+    """Return the indexes of the projects in the ties that the recount `trial` decided differently; for a random
     draw, only those of equal cost.
     """
-    projects = standing.data.projects
-    costs = {projects[choice.first].cost for choice in other.choices}
-    tied = {place for choice in other.choices for place in (choice.first, *choice.rest)}
-    return {place for place in tied if kind != "lot" or projects[place].cost in costs}
+    projects = scored.data.projects
+    costs = {projects[choice.first].cost for choice in trial.choices}
+    tied = {index for choice in trial.choices for index in (choice.first, *choice.rest)}
+    return {index for index in tied if kind != "lot" or projects[index].cost in costs}
 
 
-def _passed(standing: ScoredRound, trials: Trials, other: Trial, equals: set[int]) -> set[int]:
+def _passed(scored: ScoredRound, trials: Trials, trial: Trial, reordered: set[int]) -> set[int]:
     """Return the indexes of further projects whose tie-breaking order must change to get the winners of the recount
-    `other`; empty if reordering the tied projects `equals` is enough.
+    `trial`; empty if reordering the tied projects `reordered` is enough.
     """
-    winners = frozenset(other.outcome.winners)
-    tied = equals | _tied(standing, other.outcome)
-    used, instead = sorted(tied, key=trials.rank.__getitem__), sorted(tied, key=other.rank.__getitem__)
-    moved = {one for one, two in zip(used, instead, strict=True) if one != two}
-    if moved <= equals or winners == trials.used:
+    winners = frozenset(trial.outcome.winners)
+    tied = reordered | _tied(scored, trial.outcome)
+    used_order, trial_order = (
+        sorted(tied, key=trials.rank.__getitem__),
+        sorted(tied, key=trial.rank.__getitem__),
+    )
+    moved = {left for left, right in zip(used_order, trial_order, strict=True) if left != right}
+    if moved <= reordered or winners == trials.used:
         return set()
-    ranks = sorted(trials.rank[place] for place in equals)
-    changed = dict(zip(sorted(equals, key=other.rank.__getitem__), ranks, strict=True))
-    alone = trials.count([changed.get(place, rank) for place, rank in enumerate(trials.rank)])
-    return set() if frozenset(alone.winners) == winners else moved
+    ranks = sorted(trials.rank[index] for index in reordered)
+    new_ranks = dict(zip(sorted(reordered, key=trial.rank.__getitem__), ranks, strict=True))
+    recount = trials.count([new_ranks.get(index, rank) for index, rank in enumerate(trials.rank)])
+    return set() if frozenset(recount.winners) == winners else moved
 
 
-def _tied(standing: ScoredRound, outcome: Outcome) -> set[int]:
+def _tied(scored: ScoredRound, outcome: Outcome) -> set[int]:
     """Return the indexes of all projects tied anywhere in an Equal Shares outcome: in price per unit of cost at a
     purchase, or in score and cost in the greedy completion.
     """
-    found = {place for choice in outcome.found.ties for place in (choice.first, *choice.rest)}
+    tied = {index for choice in outcome.found.ties for index in (choice.first, *choice.rest)}
     contest = outcome.completion.contest if outcome.completion else ()
-    alike = Counter((standing.scores[p.id], p.cost) for p in contest)
-    return found | {standing.places[p.id] for p in contest if alike[standing.scores[p.id], p.cost] > 1}
+    counts = Counter((scored.scores[project.id], project.cost) for project in contest)
+    return tied | {
+        scored.places[project.id]
+        for project in contest
+        if counts[scored.scores[project.id], project.cost] > 1
+    }
 
 
 def _report(
-    standing: ScoredRound,
+    scored: ScoredRound,
     kind: TieRule,
     outcome: Outcome,
     rank: Sequence[int],
-    other: Trial,
-    places: set[int],
+    trial: Trial,
+    indexes: set[int],
 ) -> Tie:
-    """Build the report of a tie that mattered: the projects `places` in the order used and in that of the recount
-    `other`, with what each order funds.
+    """Build the report of a tie that mattered: the projects `indexes` in the order used and in that of the recount
+    `trial`, with what each order funds.
     """
-    projects, lot = standing.data.projects, standing.ties.lot
-    names = {projects[place].id for place in places}
-    told = names | (set(outcome.winners) ^ set(other.outcome.winners))
-    rho = other.choices[0].rho
+    projects, draw_ranks = scored.data.projects, scored.ties.lot
+    names = {projects[index].id for index in indexes}
+    affected = names | (set(outcome.winners) ^ set(trial.outcome.winners))
+    rho = trial.choices[0].rho
     return Tie(
         score=1 / rho if rho else Fraction(0),
         decided_by=kind,
-        order=tuple(projects[place].id for place in sorted(places, key=rank.__getitem__)),
-        funded=tuple(name for name in outcome.winners if name in told),
-        other_order=tuple(projects[place].id for place in sorted(places, key=other.rank.__getitem__)),
-        other_funded=tuple(name for name in other.outcome.winners if name in told),
-        undrawn=kind == "lot" and not names.issubset(lot),
+        order=tuple(projects[index].id for index in sorted(indexes, key=rank.__getitem__)),
+        funded=tuple(name for name in outcome.winners if name in affected),
+        other_order=tuple(projects[index].id for index in sorted(indexes, key=trial.rank.__getitem__)),
+        other_funded=tuple(name for name in trial.outcome.winners if name in affected),
+        undrawn=kind == "lot" and not names.issubset(draw_ranks),
     )

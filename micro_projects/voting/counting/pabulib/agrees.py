@@ -57,40 +57,48 @@ def rule_shown(counted: Count, shown: Shown) -> str:
     rule = counted.rule
     name = NAMES.get(rule.name, "unknown")
     if not name.startswith("greedy"):
-        same = not rule.exclusive and not rule.overshoot and _same_shares(counted, shown)
-        return name if same else "unknown"
+        checker_agrees = not rule.exclusive and not rule.overshoot and _same_shares(counted, shown)
+        return name if checker_agrees else "unknown"
     if rule.name != "greedy_no_skip" and rule.exclusive and not shown.over and shown.whole:
         return "greedy-exclusive"
-    plain = not rule.exclusive and not shown.over and shown.whole
-    return name if plain and _same_greedy(counted, shown) else "greedy-custom"
+    is_standard = not rule.exclusive and not shown.over and shown.whole
+    return name if is_standard and _same_greedy(counted, shown) else "greedy-custom"
 
 
-def _same_greedy(counted: Count, shown: Shown) -> bool:
+def _same_greedy(result: Count, exported: Shown) -> bool:
     """Return whether Pabulib's checker, with its float greedy count and unused-budget test, would accept the
     winners.
     """
-    least = counted.allocation.threshold
-    no_skip = counted.rule.name == "greedy_no_skip"
-    left = float(shown.budget)
-    found = set()
-    for key in shown.order:
-        cost = float(shown.costs[key])
-        if (least is not None and counted.scores[key] < least) or (no_skip and cost == MARK_COST):
+    min_score = result.allocation.threshold
+    no_skip = result.rule.name == "greedy_no_skip"
+    remaining = float(exported.budget)
+    checker_winners = set()
+    for key in exported.order:
+        cost = float(exported.costs[key])
+        if (min_score is not None and result.scores[key] < min_score) or (no_skip and cost == MARK_COST):
             continue
-        if left >= cost:
-            found.add(key)
-            left -= cost
+        if remaining >= cost:
+            checker_winners.add(key)
+            remaining -= cost
         elif no_skip:
             break
-    winners = set(counted.winners)
-    if found != winners or no_skip or floor(shown.budget) >= sum(map(floor, shown.costs.values())):
-        return found == winners
-    unused = floor(shown.budget) - sum(floor(shown.costs[key]) for key in winners)
-    out = [key for key in shown.order if key not in winners and (not least or counted.scores[key] > least)]
-    return all(floor(shown.costs[key]) > unused for key in out)
+    winners = set(result.winners)
+    if (
+        checker_winners != winners
+        or no_skip
+        or floor(exported.budget) >= sum(map(floor, exported.costs.values()))
+    ):
+        return checker_winners == winners
+    unused = floor(exported.budget) - sum(floor(exported.costs[key]) for key in winners)
+    unfunded = [
+        key
+        for key in exported.order
+        if key not in winners and (not min_score or result.scores[key] > min_score)
+    ]
+    return all(floor(exported.costs[key]) > unused for key in unfunded)
 
 
-def _same_shares(counted: Count, shown: Shown) -> bool:
+def _same_shares(result: Count, exported: Shown) -> bool:
     """Return whether Pabulib's checker would find the same Equal Shares winners.
 
     The checker uses integer amounts, breaks ties by lower cost and then votes, and fails on any remaining tie. It
@@ -98,24 +106,26 @@ def _same_shares(counted: Count, shown: Shown) -> bool:
     then raises from the share rounded down; it never ends if every supported project is bought, and takes years if
     only a project with the marker cost is left.
     """
-    data = counted.data
+    data = result.data
     if data.form != "approval":
         return True
-    if not shown.ballots:
-        return not counted.winners
-    projects = tuple(Project(key, floor(shown.costs[key])) for key in shown.order)
+    if not exported.ballots:
+        return not result.winners
+    projects = tuple(Project(key, floor(exported.costs[key])) for key in exported.order)
     ballots = tuple((ballot, times) for ballot, times in data.ballots if ballot.projects)
     if any(len(set(ballot.projects)) < len(ballot.projects) for ballot, _ in ballots):
         return False
-    theirs = RoundData(projects, ballots, floor(shown.budget))
-    equals = Counter((p.cost, counted.votes[p.id]) for p in projects if counted.votes[p.id])
-    if max(equals.values(), default=0) > 1:
+    checker_data = RoundData(projects, ballots, floor(exported.budget))
+    tie_sizes = Counter(
+        (project.cost, result.votes[project.id]) for project in projects if result.votes[project.id]
+    )
+    if max(tie_sizes.values(), default=0) > 1:
         return False
-    found = count(theirs, Rule(counted.rule.name), Ties("cost"))
-    trace = found.allocation.trace
-    if trace is not None and counted.rule.name == "mes_add1":
+    checker_count = count(checker_data, Rule(result.rule.name), Ties("cost"))
+    trace = checker_count.allocation.trace
+    if trace is not None and result.rule.name == "mes_add1":
         if trace.dearer is None or trace.raises > MOST_RAISES:
             return False
         if not trace.raises:
-            found = count(theirs, Rule("mes"), Ties("cost"))
-    return set(found.winners) == set(counted.winners)
+            checker_count = count(checker_data, Rule("mes"), Ties("cost"))
+    return set(checker_count.winners) == set(result.winners)

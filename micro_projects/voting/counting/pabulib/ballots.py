@@ -39,7 +39,7 @@ class _Oddities:
         """Return one warning for each kind of irregular ballot found in a Pabulib file, with its count and first
         line.
         """
-        return [note(code, ballots=n, line=line) for code, (n, line) in self.found.items()]
+        return [note(code, ballots=count, line=line) for code, (count, line) in self.found.items()]
 
 
 def read_ballots(
@@ -60,20 +60,20 @@ def read_ballots(
         form = "points" if top is None else form
     if form == "points":
         require("points" in table.columns, problems.NO_POINTS, line=table.line + 1, value=kind)
-    if quick := distinct_ballots(table, kind, form, projects):
-        notes = [note(code, ballots=n, line=line) for code, (n, line) in quick.odd.items()]
-        return form, top, quick.ballots, notes
-    odd = _Oddities()
-    ballots = distinct(_ballots(table, kind, form, projects, odd))
-    return form, top, ballots, odd.notes()
+    if fast_result := distinct_ballots(table, kind, form, projects):
+        notes = [note(code, ballots=count, line=line) for code, (count, line) in fast_result.odd.items()]
+        return form, top, fast_result.ballots, notes
+    irregularities = _Oddities()
+    ballots = distinct(_ballots(table, kind, form, projects, irregularities))
+    return form, top, ballots, irregularities.notes()
 
 
 def _borda_top(table: Table) -> int | None:
     """Return k if every ballot gives the points k, k−1, … in order; otherwise None."""
     tops = set()
     for row in table.rows:
-        points, named = _items(table.cell(row, "points")), _items(table.cell(row, "vote"))
-        if len(points) != len(named) or len(set(named)) != len(named):
+        points, choices = _items(table.cell(row, "points")), _items(table.cell(row, "vote"))
+        if len(points) != len(choices) or len(set(choices)) != len(choices):
             return None
         if points:
             first = points[0]
@@ -82,15 +82,15 @@ def _borda_top(table: Table) -> int | None:
             tops.add(top := int(first))
             if len(tops) > 1 or top < len(points):
                 return None
-            if points != [str(top - place) for place in range(len(points))]:
+            if points != [str(top - position) for position in range(len(points))]:
                 return None
     return tops.pop() if tops else None
 
 
 def _ballots(
-    table: Table, kind: str, form: Form, projects: frozenset[str], odd: _Oddities
+    table: Table, kind: str, form: Form, projects: frozenset[str], irregularities: _Oddities
 ) -> Iterator[Ballot]:
-    """Yield each row's ballot, noting irregularities in `odd`.
+    """Yield each row's ballot, noting irregularities in `irregularities`.
 
     Voter ids are checked for duplicates, then discarded.
     """
@@ -98,31 +98,31 @@ def _ballots(
     for row in table.rows:
         voter = table.cell(row, "voter_id")
         if voter in voters:
-            odd.add("voter_twice", row.line)
+            irregularities.add("voter_twice", row.line)
         voters.add(voter)
-        named = _items(table.cell(row, "vote"))
-        for project in named:
+        choices = _items(table.cell(row, "vote"))
+        for project in choices:
             require(project in projects, problems.UNKNOWN_PROJECT, line=row.line, project=project[:40])
-        if not named:
-            odd.add("empty_ballot", row.line)
-        if len(set(named)) < len(named):
-            odd.add("project_twice", row.line)
-        if kind == "choose-1" and len(named) != 1:
-            odd.add("not_choose_1", row.line)
-        yield _ballot(table, row, form, named)
+        if not choices:
+            irregularities.add("empty_ballot", row.line)
+        if len(set(choices)) < len(choices):
+            irregularities.add("project_twice", row.line)
+        if kind == "choose-1" and len(choices) != 1:
+            irregularities.add("not_choose_1", row.line)
+        yield _ballot(table, row, form, choices)
 
 
-def _ballot(table: Table, row: Row, form: Form, named: list[str]) -> Ballot:
+def _ballot(table: Table, row: Row, form: Form, choices: list[str]) -> Ballot:
     """Build a row's ballot, sorting its projects unless it is ranked, so that equivalent ballots compare equal."""
     if form == "approval":
-        return Ballot(tuple(sorted(named)))
+        return Ballot(tuple(sorted(choices)))
     if form == "ranked":
-        return Ballot(tuple(named))
+        return Ballot(tuple(choices))
     points = [_points(row.line, text) for text in _items(table.cell(row, "points"))]
-    even = len(points) == len(named)
-    require(even, problems.UNEVEN_POINTS, line=row.line, projects=len(named), points=len(points))
-    pairs = sorted(zip(named, points, strict=True))
-    return Ballot(tuple(p for p, _ in pairs), tuple(n for _, n in pairs))
+    lengths_match = len(points) == len(choices)
+    require(lengths_match, problems.UNEVEN_POINTS, line=row.line, projects=len(choices), points=len(points))
+    pairs = sorted(zip(choices, points, strict=True))
+    return Ballot(tuple(project for project, _ in pairs), tuple(amount for _, amount in pairs))
 
 
 def _items(cell: str) -> list[str]:

@@ -35,45 +35,45 @@ def distinct_ballots(table: Table, kind: str, form: Form, projects: frozenset[st
     votes = table.column("vote")
     if any(SEPARATOR in project for project in projects):
         return None
-    odd: dict[str, tuple[int, int]] = {}
-    _voters(table, odd)
+    irregularities: dict[str, tuple[int, int]] = {}
+    _voters(table, irregularities)
     cells: Sequence[object] = votes
     if form == "points":
         cells = pairs = list(zip(votes, table.column("points"), strict=True))
-        found = _with_points(Counter(pairs), projects, kind)
+        parsed = _with_points(Counter(pairs), projects, kind)
     else:
-        found = _without(Counter(votes), projects, kind, in_order=form == "ranked")
-    if found is None:
+        parsed = _without(Counter(votes), projects, kind, in_order=form == "ranked")
+    if parsed is None:
         return None
-    for code, rows in found[1].items():
-        places = [place for place, cell in enumerate(cells) if cell in rows]
-        odd[code] = (len(places), table.rows[places[0]].line)
-    in_file = sorted(odd, key=lambda code: (odd[code][1], CODES.index(code)))
-    return Distinct(found[0], {code: odd[code] for code in in_file})
+    for code, rows in parsed[1].items():
+        indexes = [index for index, cell in enumerate(cells) if cell in rows]
+        irregularities[code] = (len(indexes), table.rows[indexes[0]].line)
+    ordered_codes = sorted(irregularities, key=lambda code: (irregularities[code][1], CODES.index(code)))
+    return Distinct(parsed[0], {code: irregularities[code] for code in ordered_codes})
 
 
-def _oddities(named: list[str], kind: str) -> list[str]:
+def _oddities(choices: list[str], kind: str) -> list[str]:
     """Return the irregularity codes for a ballot that names these projects."""
-    found = [] if named else ["empty_ballot"]
-    if len(set(named)) < len(named):
-        found.append("project_twice")
-    if kind == "choose-1" and len(named) != 1:
-        found.append("not_choose_1")
-    return found
+    codes = [] if choices else ["empty_ballot"]
+    if len(set(choices)) < len(choices):
+        codes.append("project_twice")
+    if kind == "choose-1" and len(choices) != 1:
+        codes.append("not_choose_1")
+    return codes
 
 
-def _voters(table: Table, odd: dict[str, tuple[int, int]]) -> None:
-    """Record rows with a repeated voter id in `odd`. The ids are not retained."""
+def _voters(table: Table, irregularities: dict[str, tuple[int, int]]) -> None:
+    """Record rows with a repeated voter id in `irregularities`. The ids are not retained."""
     voters = table.column("voter_id")
     if len(set(voters)) == len(voters):
         return
     seen: set[str] = set()
-    places = []
-    for place, voter in enumerate(voters):
+    indexes = []
+    for index, voter in enumerate(voters):
         if voter in seen:
-            places.append(place)
+            indexes.append(index)
         seen.add(voter)
-    odd["voter_twice"] = (len(places), table.rows[places[0]].line)
+    irregularities["voter_twice"] = (len(indexes), table.rows[indexes[0]].line)
 
 
 _Found = tuple[tuple[tuple[Ballot, int], ...], dict[str, set[object]]]
@@ -82,61 +82,67 @@ _Found = tuple[tuple[tuple[Ballot, int], ...], dict[str, set[object]]]
 
 def _names(cell: str, projects: frozenset[str]) -> list[str] | None:
     """Return the project ids in a vote cell, or None if one is unknown."""
-    named = cell.split(",")
-    if projects.issuperset(named):
-        return named
-    named = [item.strip() for item in named if item.strip()]
-    return named if projects.issuperset(named) else None
+    choices = cell.split(",")
+    if projects.issuperset(choices):
+        return choices
+    choices = [item.strip() for item in choices if item.strip()]
+    return choices if projects.issuperset(choices) else None
 
 
-def _without(times: Counter[str], projects: frozenset[str], kind: str, *, in_order: bool) -> _Found | None:
+def _without(
+    cell_counts: Counter[str], projects: frozenset[str], kind: str, *, in_order: bool
+) -> _Found | None:
     """Parse a Pabulib file's vote cells that have no points. Return the distinct ballots with their counts and the
     irregular cells by kind, or None if a project is unknown.
 
     `in_order`: the ballots are ranked.
     """
-    odd: dict[str, set[object]] = {}
-    found: dict[str, int] = {}
-    for cell, n in times.items():
-        named = cell.split(",")
-        once = set(named)
+    irregularities: dict[str, set[object]] = {}
+    counts: dict[str, int] = {}
+    for cell, count in cell_counts.items():
+        choices = cell.split(",")
+        unique = set(choices)
         # Rare, so handled separately.
-        if len(once) < len(named) or kind == "choose-1" or not once <= projects:
-            some = _names(cell, projects)
-            if some is None:
+        if len(unique) < len(choices) or kind == "choose-1" or not unique <= projects:
+            cleaned = _names(cell, projects)
+            if cleaned is None:
                 return None
-            named = some
-            for code in _oddities(named, kind):
-                odd.setdefault(code, set()).add(cell)
+            choices = cleaned
+            for code in _oddities(choices, kind):
+                irregularities.setdefault(code, set()).add(cell)
         if not in_order:
-            named.sort()
-        key = SEPARATOR.join(named)
-        found[key] = found.get(key, 0) + n
-    ballots = ((Ballot(tuple(key.split(SEPARATOR)) if key else ()), found[key]) for key in sorted(found))
-    return tuple(ballots), odd
+            choices.sort()
+        key = SEPARATOR.join(choices)
+        counts[key] = counts.get(key, 0) + count
+    ballots = ((Ballot(tuple(key.split(SEPARATOR)) if key else ()), counts[key]) for key in sorted(counts))
+    return tuple(ballots), irregularities
 
 
-def _with_points(times: Counter[tuple[str, str]], projects: frozenset[str], kind: str) -> _Found | None:
+def _with_points(cell_counts: Counter[tuple[str, str]], projects: frozenset[str], kind: str) -> _Found | None:
     """Parse a Pabulib file's (vote, points) cells.
 
     Return the distinct ballots with their counts and the irregular cells by kind, or None if a cell is invalid.
     """
-    odd: dict[str, set[object]] = {}
-    read: dict[str, Number] = {}
-    found: Counter[tuple[tuple[str, ...], tuple[Number, ...]]] = Counter()
-    for pair, n in times.items():
-        named = _names(pair[0], projects)
+    irregularities: dict[str, set[object]] = {}
+    parsed_points: dict[str, Number] = {}
+    counts: Counter[tuple[tuple[str, ...], tuple[Number, ...]]] = Counter()
+    for pair, count in cell_counts.items():
+        choices = _names(pair[0], projects)
         points = [item.strip() for item in pair[1].split(",") if item.strip()]
-        if named is None or len(points) != len(named):
+        if choices is None or len(points) != len(choices):
             return None
         for text in points:
-            if text not in read:
+            if text not in parsed_points:
                 try:
-                    read[text] = exact(text)
+                    parsed_points[text] = exact(text)
                 except ValueError:
                     return None
-        for code in _oddities(named, kind):
-            odd.setdefault(code, set()).add(pair)
-        sorted_pairs = sorted((project, read[text]) for project, text in zip(named, points, strict=True))
-        found[tuple(p for p, _ in sorted_pairs), tuple(n for _, n in sorted_pairs)] += n
-    return tuple((Ballot(*key), found[key]) for key in sorted(found)), odd
+        for code in _oddities(choices, kind):
+            irregularities.setdefault(code, set()).add(pair)
+        sorted_pairs = sorted(
+            (project, parsed_points[text]) for project, text in zip(choices, points, strict=True)
+        )
+        counts[
+            tuple(project for project, _ in sorted_pairs), tuple(amount for _, amount in sorted_pairs)
+        ] += count
+    return tuple((Ballot(*key), counts[key]) for key in sorted(counts)), irregularities

@@ -68,26 +68,26 @@ def described(about: Mapping[str, str]) -> dict[str, str]:
 
     Raises `Refused` if a value breaks the format or a required one is missing.
     """
-    found = {key: cell(value, items=key in LISTS) for key, value in about.items()}
-    found = {key: value for key, value in found.items() if value}
-    for key, value in found.items():
+    metadata = {key: cell(value, items=key in LISTS) for key, value in about.items()}
+    metadata = {key: value for key, value in metadata.items() if value}
+    for key, value in metadata.items():
         need(key in META_KEYS and key not in COMPUTED, "key", key)
         need(key not in WHOLE or re.fullmatch(r"-?\d+", value), "integer", key)
-        form = _FORMS.get(key)
-        need(form is None or form.fullmatch(value), "ISO", f"{key} {value}")
+        pattern = _FORMS.get(key)
+        need(pattern is None or pattern.fullmatch(value), "ISO", f"{key} {value}")
     for key in REQUIRED:
-        need(key in found, "required", key)
-    dates = [_DATE.fullmatch(found[key]) for key in DATES if key in found]
+        need(key in metadata, "required", key)
+    dates = [_DATE.fullmatch(metadata[key]) for key in DATES if key in metadata]
     need(all(dates), "YYYY, DD.MM.YYYY", "date_begin, date_end")
     days = [_day(date) for date in dates if date]
-    need(days == sorted(days), "date_begin ≤ date_end", found.get("date_end"))
-    return found
+    need(days == sorted(days), "date_begin ≤ date_end", metadata.get("date_end"))
+    return metadata
 
 
 def dates_of(meta: Mapping[str, str]) -> dict[str, str]:
     """Return the begin and end dates from a parsed META, in Pabulib's format, omitting invalid ones."""
-    written = {key: _YEAR_FIRST.sub(r"\3.\2.\1", meta.get(key, "")) for key in DATES}
-    return {key: day for key, day in written.items() if _DATE.fullmatch(day) and "1970" < day[-4:] < "2200"}
+    dates = {key: _YEAR_FIRST.sub(r"\3.\2.\1", meta.get(key, "")) for key in DATES}
+    return {key: day for key, day in dates.items() if _DATE.fullmatch(day) and "1970" < day[-4:] < "2200"}
 
 
 def _day(date: re.Match[str]) -> tuple[int, int, int]:

@@ -10,9 +10,9 @@ from micro_projects.kernel.refusal import N_, Refusal
 _NEXT = N_("请改正文件的这一处后重新计票；格式说明见 pabulib.org。")
 
 
-def _problem(code: str, why: str) -> Refusal:
+def _problem(code: str, message: str) -> Refusal:
     """Define a 422 refusal for an error in a Pabulib file."""
-    return Refusal(f"pb_{code}", why, _NEXT, 422)
+    return Refusal(f"pb_{code}", message, _NEXT, 422)
 
 
 NOT_UTF8 = _problem("not_utf8", N_("第 %(line)s 行不是 UTF-8 编码的文字。"))

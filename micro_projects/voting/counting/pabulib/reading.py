@@ -34,47 +34,47 @@ def read(source: bytes) -> RoundFile:
     """Parse a ``.pb`` file. Raises `Refused`, naming the line, if anything the count needs is unreadable."""
     text, notes = _decode(source)
     _require_semicolons(text)
-    found = tables(_plain_votes(text, notes))
-    meta, lines = _meta(found["META"])
+    sections = tables(_plain_votes(text, notes))
+    meta, lines = _meta(sections["META"])
     for key in ("budget", "vote_type"):
-        require(meta.get(key), problems.NO_KEY, line=found["META"].line, key=key)
+        require(meta.get(key), problems.NO_KEY, line=sections["META"].line, key=key)
     budget = _amount(meta["budget"], lines["budget"], "budget", notes)
     kind = meta["vote_type"].lower()
     require(kind in VOTE_TYPES, problems.UNKNOWN_VOTE_TYPE, line=lines["vote_type"], value=meta["vote_type"])
-    told = from_comment(meta.get("comment", ""), lines.get("comment", 1))
-    published = _projects(found["PROJECTS"], notes, told.beyond if told else {})
-    ids = frozenset(p.project.id for p in published)
-    form, top, ballots, odd = read_ballots(found["VOTES"], kind, ids)
-    totals = {"num_projects": len(published), "num_votes": len(found["VOTES"].rows)}
+    declared = from_comment(meta.get("comment", ""), lines.get("comment", 1))
+    published = _projects(sections["PROJECTS"], notes, declared.beyond if declared else {})
+    ids = frozenset(row.project.id for row in published)
+    form, top, ballots, ballot_notes = read_ballots(sections["VOTES"], kind, ids)
+    totals = {"num_projects": len(published), "num_votes": len(sections["VOTES"].rows)}
     for key, total in totals.items():
         if meta.get(key, str(total)) != str(total):
             notes.append(note("counts_differ", key=key, value=meta[key], found=total))
-    if told is not None:
-        top = _top(told, form, top, ballots, lines["comment"])
-        ballots = _with_empty(ballots, told)
+    if declared is not None:
+        top = _top(declared, form, top, ballots, lines["comment"])
+        ballots = _with_empty(ballots, declared)
     digest = sha256(source).hexdigest()
-    return RoundFile(meta, published, ballots, budget, form, (*notes, *odd), digest, told, top)
+    return RoundFile(meta, published, ballots, budget, form, (*notes, *ballot_notes), digest, declared, top)
 
 
 def _top(
-    told: Told, form: Form, top: int | None, ballots: tuple[tuple[Ballot, int], ...], line: int
+    declared: Told, form: Form, top: int | None, ballots: tuple[tuple[Ballot, int], ...], line: int
 ) -> int | None:
     """Return the top Borda score, preferring the declared one. Raises `Refused` if the ballots contradict it."""
-    if told.borda_top is None:
+    if declared.borda_top is None:
         return top
     longest = max((len(ballot.projects) for ballot, _ in ballots), default=0)
-    fits = form == "ranked" and top in (None, told.borda_top) and longest <= told.borda_top
+    fits = form == "ranked" and top in (None, declared.borda_top) and longest <= declared.borda_top
     require(fits, BAD_TERMS, line=line, what="borda_top")
-    return told.borda_top
+    return declared.borda_top
 
 
-def _with_empty(ballots: tuple[tuple[Ballot, int], ...], told: Told) -> tuple[tuple[Ballot, int], ...]:
+def _with_empty(ballots: tuple[tuple[Ballot, int], ...], declared: Told) -> tuple[tuple[Ballot, int], ...]:
     """Add the declared number of empty ballots, which have no rows in a ``.pb`` file."""
-    if not told.empty:
+    if not declared.empty:
         return ballots
-    found = dict(ballots)
-    found[Ballot(())] = found.get(Ballot(()), 0) + told.empty
-    return in_order(found)
+    counts = dict(ballots)
+    counts[Ballot(())] = counts.get(Ballot(()), 0) + declared.empty
+    return in_order(counts)
 
 
 def _decode(source: bytes) -> tuple[str, list[Note]]:
@@ -97,18 +97,20 @@ def _decode(source: bytes) -> tuple[str, list[Note]]:
 
 def _plain_votes(text: str, notes: list[Note]) -> str:
     """Replace full-width Chinese commas in the VOTES section with ASCII commas, adding a warning if there are any."""
-    votes = text.rfind("VOTES")
-    if votes < 0 or "，" not in text[votes:]:
+    votes_offset = text.rfind("VOTES")
+    if votes_offset < 0 or "，" not in text[votes_offset:]:
         return text
     notes.append(note("wide_commas"))
-    return text[:votes] + text[votes:].replace("，", ",")
+    return text[:votes_offset] + text[votes_offset:].replace("，", ",")
 
 
 def _require_semicolons(text: str) -> None:
     """Raise `Refused` if the file is comma-separated, as after being saved by a spreadsheet."""
-    start = text[:2000].splitlines()[:6]
-    cut = any(";" in line for line in start) or not any(line.lower().startswith("key,") for line in start)
-    require(cut, problems.COMMAS)
+    first_lines = text[:2000].splitlines()[:6]
+    has_valid_delimiter = any(";" in line for line in first_lines) or not any(
+        line.lower().startswith("key,") for line in first_lines
+    )
+    require(has_valid_delimiter, problems.COMMAS)
 
 
 def _meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
@@ -124,24 +126,26 @@ def _meta(table: Table) -> tuple[dict[str, str], dict[str, int]]:
     return meta, lines
 
 
-def _projects(table: Table, notes: list[Note], beyond: Mapping[str, Number]) -> tuple[Published, ...]:
+def _projects(
+    table: Table, notes: list[Note], over_budget_costs: Mapping[str, Number]
+) -> tuple[Published, ...]:
     """Parse the PROJECTS table in file order. Raises `Refused` for a missing or duplicate id or an invalid cost.
 
-    `beyond` gives the real costs of projects written with the marker cost.
+    `over_budget_costs` gives the real costs of projects written with the marker cost.
     """
     for column in ("project_id", "cost"):
         table.require_column(column)
-    found: dict[str, Published] = {}
+    projects: dict[str, Published] = {}
     for row in table.rows:
         key = table.cell(row, "project_id")
         require(key, problems.EMPTY_ID, line=row.line)
-        require(key not in found, problems.TWO_PROJECTS, line=row.line, project=key)
+        require(key not in projects, problems.TWO_PROJECTS, line=row.line, project=key)
         cost = _amount(table.cell(row, "cost"), row.line, "cost", notes)
-        withdrawn = floor(cost) == WITHDRAWN_COST and key not in beyond
-        project = Project(key, beyond.get(key, cost), table.cell(row, "name"), withdrawn)
+        withdrawn = floor(cost) == WITHDRAWN_COST and key not in over_budget_costs
+        project = Project(key, over_budget_costs.get(key, cost), table.cell(row, "name"), withdrawn)
         votes, score = _official(table, row, "votes"), _official(table, row, "score")
-        found[key] = Published(project, votes, score, table.cell(row, "selected"), row.line)
-    return tuple(found.values())
+        projects[key] = Published(project, votes, score, table.cell(row, "selected"), row.line)
+    return tuple(projects.values())
 
 
 def _amount(text: str, line: int, column: str, notes: list[Note]) -> Number:
@@ -174,10 +178,15 @@ def _number(text: str, line: int, column: str) -> Number:
 
 def differences(file: RoundFile, votes: Mapping[str, int], scores: Mapping[str, Number]) -> list[Note]:
     """Return a warning for each published vote count or score that differs from the recount."""
-    found = []
+    notes = []
     for row in file.published:
         key = row.project.id
-        for column, official, own in (("votes", row.votes, votes[key]), ("score", row.score, scores[key])):
-            if official is not None and official != own:
-                found.append(note("published_differs", project=key, column=column, value=official, found=own))
-    return found
+        for column, official, recounted in (
+            ("votes", row.votes, votes[key]),
+            ("score", row.score, scores[key]),
+        ):
+            if official is not None and official != recounted:
+                notes.append(
+                    note("published_differs", project=key, column=column, value=official, found=recounted)
+                )
+    return notes

@@ -70,15 +70,15 @@ class Table:
 
     def column(self, column: str) -> list[str]:
         """Return every row's cell in `column`, which must exist."""
-        at = self.columns[column]
+        index = self.columns[column]
         if isinstance(self.rows, PlainRows):
-            return self.rows.column(at)
-        return [row.cells[at] for row in self.rows]
+            return self.rows.column(index)
+        return [row.cells[index] for row in self.rows]
 
     def cell(self, row: Row, column: str) -> str:
         """Return the row's cell in `column`, or an empty string if the table has no such column."""
-        at = self.columns.get(column)
-        return "" if at is None else row.cells[at]
+        index = self.columns.get(column)
+        return "" if index is None else row.cells[index]
 
     def require_column(self, column: str) -> None:
         """Raise `Refused` if the header lacks `column`."""
@@ -92,10 +92,10 @@ def tables(text: str) -> dict[str, Table]:
 
     Raises `Refused` if a section is missing, repeated or has no header, or a row does not match its header.
     """
-    plain = _plain_votes(text)
-    if plain is not None:
+    unquoted = _plain_votes(text)
+    if unquoted is not None:
         try:
-            return _tables(text[: plain[0]], plain[1])
+            return _tables(text[: unquoted[0]], unquoted[1])
         except Refused:
             pass  # Parse again with the full parser, which finds the real sections and the first error.
     return _tables(text, None)
@@ -108,27 +108,27 @@ def _plain_votes(text: str) -> tuple[int, PlainRows] | None:
     title = _LAST.search(text.replace("\r\n", " \n") if "\r" in text else text)
     if title is None:
         return None
-    at = title.end()
-    rest = text[at:].replace("\r\n", "\n")
-    if any(mark in rest for mark in '"\r\0') or _has_title(rest):
+    offset = title.end()
+    rest = text[offset:].replace("\r\n", "\n")
+    if any(char in rest for char in '"\r\0') or _has_title(rest):
         return None
     lines = rest.split("\n")
     if max(map(len, lines)) > _LONGEST:
         return None
-    first = text.count("\n", 0, at) + 1
+    first = text.count("\n", 0, offset) + 1
     numbers: Sequence[int] = range(first, first + len(lines))
     blank = [line for line in lines if not line or line[0] == ";" or line[0].isspace()]
     blank = [line for line in blank if not line.replace(";", "").strip()]
     if blank:
         numbers = [number for number, line in zip(numbers, lines, strict=True) if line not in blank]
         lines = [line for line in lines if line not in blank]
-    return at, PlainRows(numbers, lines)
+    return offset, PlainRows(numbers, lines)
 
 
-def _has_title(rest: str) -> bool:
+def _has_title(text: str) -> bool:
     """Return whether the text contains a section title."""
-    loud = rest.upper()
-    return any(name in loud for name in SECTIONS) and _TITLE.search(rest) is not None
+    uppercase = text.upper()
+    return any(name in uppercase for name in SECTIONS) and _TITLE.search(text) is not None
 
 
 def _tables(text: str, votes: PlainRows | None) -> dict[str, Table]:
@@ -165,9 +165,9 @@ def _table(name: str, line: int, rows: Sequence[Row]) -> Table:
     while header and not header[-1]:
         header.pop()
     columns: dict[str, int] = {}
-    for at, column in enumerate(header):
+    for index, column in enumerate(header):
         require(column not in columns, problems.TWO_COLUMNS, line=rows[0].line, section=name, column=column)
-        columns[column] = at
+        columns[column] = index
     rows = rows[1:]
     if not isinstance(rows, PlainRows) or not rows.have(len(header)):
         for row in rows:

@@ -68,81 +68,91 @@ def write(
     data = counted.data
     need(not counted.needs_lot, "lot", ", ".join(counted.order))
     records = _numbered(data) if cast is None else list(cast)
-    records = sorted((r for r in records if r.ballot.projects), key=lambda r: r.id)
-    empty = (data.cast if cast is None else len(cast)) - len(records)
-    shown = _shown(counted, unit, len(records))
+    records = sorted((record for record in records if record.ballot.projects), key=lambda record: record.id)
+    empty_count = (data.cast if cast is None else len(cast)) - len(records)
+    exported = _shown(counted, unit, len(records))
     meta = described(about)
-    meta |= _computed(counted, shown, meta, len(records))
-    said = [*comments, *_said(counted, empty, meta["rule"]), comment(_told(counted, shown, empty, unit))]
-    meta["comment"] = numbered(said)
+    meta |= _computed(counted, exported, meta, len(records))
+    all_comments = [
+        *comments,
+        *_said(counted, empty_count, meta["rule"]),
+        comment(_told(counted, exported, empty_count, unit)),
+    ]
+    meta["comment"] = numbered(all_comments)
     _check_lengths(meta, records)
     out = io.StringIO()
-    rows = csv.writer(out, delimiter=";", lineterminator="\n")
-    rows.writerows([["META"], ["key", "value"], *([key, meta[key]] for key in META_KEYS if key in meta)])
-    rows.writerows([["PROJECTS"], *_projects(counted, shown, columns or {})])
-    rows.writerows([["VOTES"], *_votes(data, records)])
+    writer = csv.writer(out, delimiter=";", lineterminator="\n")
+    writer.writerows([["META"], ["key", "value"], *([key, meta[key]] for key in META_KEYS if key in meta)])
+    writer.writerows([["PROJECTS"], *_projects(counted, exported, columns or {})])
+    writer.writerows([["VOTES"], *_votes(data, records)])
     return out.getvalue()
 
 
-def _shown(counted: Count, unit: int, ballots: int) -> Shown:
+def _shown(result: Count, unit: int, ballots: int) -> Shown:
     """Convert the count to the file's figures: currency units, file order, and the marker cost for unfundable
     projects.
     """
-    budget = Fraction(counted.data.budget, unit)
-    by_id = {project.id: project for project in counted.data.projects}
-    order = counted.order if counted.rule.name.startswith("greedy") else tuple(by_id)
-    costs, beyond = {}, {}
+    budget = Fraction(result.data.budget, unit)
+    by_id = {project.id: project for project in result.data.projects}
+    order = result.order if result.rule.name.startswith("greedy") else tuple(by_id)
+    costs, over_budget_costs = {}, {}
     for key in order:
         project, cost = by_id[key], Fraction(by_id[key].cost, unit)
         if not project.withdrawn and cost > budget:
-            beyond[key] = cost
-        marked = project.withdrawn or key in beyond
-        costs[key] = Fraction(WITHDRAWN_COST) if marked else cost
+            over_budget_costs[key] = cost
+        uses_marker_cost = project.withdrawn or key in over_budget_costs
+        costs[key] = Fraction(WITHDRAWN_COST) if uses_marker_cost else cost
         need(floor(costs[key]) > 0, "0 < cost", key)
-    whole = all(score.denominator == 1 for score in counted.scores.values())
-    scored = counted.data.form != "approval" and whole
-    over = frozenset(turn.project for turn in counted.allocation.turns if turn.outcome.endswith("_over"))
-    return Shown(order, costs, beyond, budget, ballots, scored, whole, over)
+    integral = all(score.denominator == 1 for score in result.scores.values())
+    has_scores = result.data.form != "approval" and integral
+    overshooting = frozenset(
+        allocation_step.project
+        for allocation_step in result.allocation.turns
+        if allocation_step.outcome.endswith("_over")
+    )
+    return Shown(order, costs, over_budget_costs, budget, ballots, has_scores, integral, overshooting)
 
 
-def _told(counted: Count, shown: Shown, empty: int, unit: int) -> Told:
+def _told(result: Count, exported: Shown, empty_count: int, unit: int) -> Told:
     """Return the counting parameters to embed in the file, in currency units."""
-    rule, data = counted.rule, counted.data
+    rule, data = result.rule, result.data
     step = None if rule.step is None else Fraction(rule.step) / unit
     if step is None and unit != 1:
         step = Fraction(1, unit)
-    least = counted.allocation.threshold if rule.name.startswith("greedy") else rule.min_score
-    told = Rule(rule.name, least, rule.exclusive, rule.overshoot, step, Fraction(rule.whole) / unit)
+    min_score = result.allocation.threshold if rule.name.startswith("greedy") else rule.min_score
+    scaled_rule = Rule(
+        rule.name, min_score, rule.exclusive, rule.overshoot, step, Fraction(rule.whole) / unit
+    )
     top = data.borda_top if data.form == "ranked" else None
-    beyond: dict[str, Number] = {**shown.beyond}
-    return Told(told, counted.standing.ties, top, empty, beyond)
+    over_budget_costs: dict[str, Number] = {**exported.beyond}
+    return Told(scaled_rule, result.standing.ties, top, empty_count, over_budget_costs)
 
 
 def _numbered(data: RoundData) -> list[Cast]:
     """Return one record per ballot, numbered in an order unrelated to when they were cast."""
     width = len(str(data.cast))
-    every = [ballot for ballot, times in data.ballots for _ in range(times)]
-    return [Cast(str(number).zfill(width), ballot) for number, ballot in enumerate(every, start=1)]
+    ballots = [ballot for ballot, times in data.ballots for _ in range(times)]
+    return [Cast(str(number).zfill(width), ballot) for number, ballot in enumerate(ballots, start=1)]
 
 
-def _computed(counted: Count, shown: Shown, meta: Mapping[str, str], ballots: int) -> dict[str, str]:
+def _computed(result: Count, exported: Shown, meta: Mapping[str, str], ballots: int) -> dict[str, str]:
     """Return the META entries derived from the count."""
-    data, least = counted.data, counted.allocation.threshold
-    found = {"num_projects": str(len(data.projects)), "num_votes": str(ballots)}
-    found |= {"budget": decimal(shown.budget), "vote_type": VOTE_TYPES[data.form]}
-    found["rule"] = rule_shown(counted, shown)
+    data, min_score = result.data, result.allocation.threshold
+    computed = {"num_projects": str(len(data.projects)), "num_votes": str(ballots)}
+    computed |= {"budget": decimal(exported.budget), "vote_type": VOTE_TYPES[data.form]}
+    computed["rule"] = rule_shown(result, exported)
     if "max_length" in meta:
-        found["max_length"] = str(min(int(meta["max_length"]), len(data.projects)))
-    if data.form == "approval" and found.get("max_length") == "1":
-        found |= {"vote_type": "choose-1", "min_length": "1"}
+        computed["max_length"] = str(min(int(meta["max_length"]), len(data.projects)))
+    if data.form == "approval" and computed.get("max_length") == "1":
+        computed |= {"vote_type": "choose-1", "min_length": "1"}
     if data.form == "points" and "max_sum_points" in meta:
-        found["vote_type"] = "cumulative"
-    if least is not None and shown.whole and found["rule"] not in ("greedy", "unknown"):
-        found["min_project_score_threshold"] = str(ceil(least))
-    if floor(shown.budget) >= sum(floor(cost) for cost in shown.costs.values()):
-        found["fully_funded"] = "1"
-    assert found.keys() <= COMPUTED | {"min_length", "max_length"}
-    return found
+        computed["vote_type"] = "cumulative"
+    if min_score is not None and exported.whole and computed["rule"] not in ("greedy", "unknown"):
+        computed["min_project_score_threshold"] = str(ceil(min_score))
+    if floor(exported.budget) >= sum(floor(cost) for cost in exported.costs.values()):
+        computed["fully_funded"] = "1"
+    assert computed.keys() <= COMPUTED | {"min_length", "max_length"}
+    return computed
 
 
 METHODS_IN_WORDS = {
@@ -151,61 +161,67 @@ METHODS_IN_WORDS = {
 }
 
 
-def _said(counted: Count, empty: int, shown: str) -> list[str]:
+def _said(result: Count, empty_count: int, rule_name: str) -> list[str]:
     """Return the English comments describing what META cannot express: the rule, empty ballots, groups, overshoot,
     ties.
     """
-    found = []
-    method, _, completed = counted.rule.name.partition("+")
+    comments = []
+    method, _, completed = result.rule.name.partition("+")
     if method in METHODS_IN_WORDS:
-        then = ", then greedily with what remained" if completed else ""
-        found.append(f"Counted by {METHODS_IN_WORDS[method]}{then}.")
-    elif shown == "greedy-custom":
-        found.append(f"Counted by {method}, with the terms below.")
-    if empty:
-        found.append(f"Ballots without any project were counted as cast and left out here: {empty}.")
-    for group, members in sorted(counted.rule.exclusive.items()):
-        found.append(f"At most one of these is funded ({group}): {', '.join(sorted(members))}.")
-    for turn in counted.allocation.turns:
-        if turn.outcome.endswith("_over"):
-            found.append(f"Project {turn.project} exceeds what remained; a reserve pays the rest (2).")
-    if counted.ties:
-        found.append("The terms say how ties were decided.")
-    return found
+        completion_text = ", then greedily with what remained" if completed else ""
+        comments.append(f"Counted by {METHODS_IN_WORDS[method]}{completion_text}.")
+    elif rule_name == "greedy-custom":
+        comments.append(f"Counted by {method}, with the terms below.")
+    if empty_count:
+        comments.append(f"Ballots without any project were counted as cast and left out here: {empty_count}.")
+    for group, members in sorted(result.rule.exclusive.items()):
+        comments.append(f"At most one of these is funded ({group}): {', '.join(sorted(members))}.")
+    for allocation_step in result.allocation.turns:
+        if allocation_step.outcome.endswith("_over"):
+            comments.append(
+                f"Project {allocation_step.project} exceeds what remained; a reserve pays the rest (2)."
+            )
+    if result.ties:
+        comments.append("The terms say how ties were decided.")
+    return comments
 
 
 def _check_lengths(meta: Mapping[str, str], records: list[Cast]) -> None:
     """Raise `Refused` unless every record fits META's length limits and has a unique id and a valid voting method."""
-    least, most = int(meta.get("min_length", 1)), int(meta.get("max_length", meta["num_projects"]))
-    seen = set()
+    min_length, max_length = int(meta.get("min_length", 1)), int(meta.get("max_length", meta["num_projects"]))
+    seen_ids = set()
     for record in records:
-        need(least <= len(record.ballot.projects) <= most, "min_length ≤ vote ≤ max_length", record.id)
-        need(record.id == cell(record.id) and record.id not in seen, "voter_id", record.id)
+        need(
+            min_length <= len(record.ballot.projects) <= max_length,
+            "min_length ≤ vote ≤ max_length",
+            record.id,
+        )
+        need(record.id == cell(record.id) and record.id not in seen_ids, "voter_id", record.id)
         need(record.method in ("", *METHODS), "internet, paper", record.method)
-        seen.add(record.id)
+        seen_ids.add(record.id)
 
 
-def _projects(counted: Count, shown: Shown, columns: Columns) -> list[list[str]]:
+def _projects(result: Count, exported: Shown, columns: Columns) -> list[list[str]]:
     """Return the PROJECTS rows: the header, then each project in file order."""
     for column, texts in columns.items():
         need(column in PROJECT_COLUMNS and column not in OWN_COLUMNS, "column", column)
-        full = column in MAY_BE_EMPTY or all(texts.get(project, "").strip() for project in counted.order)
-        need(full, "empty", column)
-    own = [c for c in OWN_COLUMNS if shown.scored or c != "score"]
-    header = [c for c in PROJECT_COLUMNS if c in columns or c in own]
-    names = {project.id: project.name for project in counted.data.projects}
+        is_filled = column in MAY_BE_EMPTY or all(texts.get(project, "").strip() for project in result.order)
+        need(is_filled, "empty", column)
+    own_columns = [name for name in OWN_COLUMNS if exported.scored or name != "score"]
+    header = [name for name in PROJECT_COLUMNS if name in columns or name in own_columns]
+    names = {project.id: project.name for project in result.data.projects}
     rows = [header]
-    for key in shown.order:
+    for key in exported.order:
         need(key == cell(key, items=True) and "," not in key, "project_id", key)
         row = {
             "project_id": key,
-            "cost": decimal(shown.costs[key]),
-            "votes": str(counted.votes[key]),
-            "score": str(counted.scores[key]),
+            "cost": decimal(exported.costs[key]),
+            "votes": str(result.votes[key]),
+            "score": str(result.scores[key]),
             "name": cell(names[key]) or key,
-            "selected": "2" if key in shown.over else "1" if key in counted.winners else "0",
+            "selected": "2" if key in exported.over else "1" if key in result.winners else "0",
         }
-        row |= {c: cell(texts.get(key, ""), items=c in LISTS) for c, texts in columns.items()}
+        row |= {name: cell(texts.get(key, ""), items=name in LISTS) for name, texts in columns.items()}
         rows.append([row[column] for column in header])
     return rows
 
@@ -213,17 +229,19 @@ def _projects(counted: Count, shown: Shown, columns: Columns) -> list[list[str]]
 def _votes(data: RoundData, records: list[Cast]) -> list[list[str]]:
     """Return the VOTES rows: the header, then each ballot, its projects by descending points if it has any."""
     top = data.borda_top if data.form == "ranked" else None
-    pointed = data.form == "points" or top is not None
-    methods = bool(records) and all(record.method for record in records)
-    rows = [["voter_id", "vote", *(["points"] if pointed else []), *(["voting_method"] if methods else [])]]
+    has_points = data.form == "points" or top is not None
+    has_methods = bool(records) and all(record.method for record in records)
+    rows = [
+        ["voter_id", "vote", *(["points"] if has_points else []), *(["voting_method"] if has_methods else [])]
+    ]
     for record in records:
         ballot = record.ballot
         points = ballot.points if top is None else tuple(range(top, top - len(ballot.projects), -1))
-        named = list(ballot.projects)
+        choices = list(ballot.projects)
         if data.form == "points":
-            pairs = sorted(zip(points, named, strict=True), key=lambda pair: (-pair[0], pair[1]))
-            points, named = tuple(n for n, _ in pairs), [p for _, p in pairs]
-        row = [record.id, ",".join(named)]
-        row += [",".join(decimal(n) for n in points)] if pointed else []
-        rows.append(row + ([record.method] if methods else []))
+            pairs = sorted(zip(points, choices, strict=True), key=lambda pair: (-pair[0], pair[1]))
+            points, choices = tuple(amount for amount, _ in pairs), [project for _, project in pairs]
+        row = [record.id, ",".join(choices)]
+        row += [",".join(decimal(amount) for amount in points)] if has_points else []
+        rows.append(row + ([record.method] if has_methods else []))
     return rows

@@ -33,8 +33,8 @@ class Backing:
         self.standing = replace(standing, data=replace(data, ballots=blank))
         supporters = [who.of[project.id] for project in data.projects]
         bits = np.zeros((len(who.weights), len(supporters) // 8 + 1), dtype=np.uint8)
-        for place, rows in enumerate(supporters):
-            bits[rows, place // 8] |= 1 << place % 8
+        for index, rows in enumerate(supporters):
+            bits[rows, index // 8] |= 1 << index % 8
         kinds, self._kinds = np.unique(bits.view(f"V{bits.shape[1]}").reshape(-1), return_inverse=True)
         self._weights = np.zeros(len(kinds), dtype=np.int64)
         np.add.at(self._weights, self._kinds, who.weights)
@@ -50,23 +50,25 @@ class Backing:
 
         A kind of ballot of which only some voters change is split in two.
         """
-        taken = np.zeros_like(self._weights)
-        np.add.at(taken, self._kinds[rows], times)
-        parted = (taken > 0) & (taken < self._weights)
-        others = len(taken) - 1 + np.cumsum(parted)
-        weights = np.concatenate([np.where(parted, taken, self._weights), (self._weights - taken)[parted]])
-        backers = [np.concatenate([kinds, others[kinds[parted[kinds]]]]) for kinds in self._backers]
-        place = self.standing.places[project]
-        backers[place] = np.union1d(backers[place], np.flatnonzero(taken))
+        added_voters = np.zeros_like(self._weights)
+        np.add.at(added_voters, self._kinds[rows], times)
+        is_split = (added_voters > 0) & (added_voters < self._weights)
+        split_indexes = len(added_voters) - 1 + np.cumsum(is_split)
+        weights = np.concatenate(
+            [np.where(is_split, added_voters, self._weights), (self._weights - added_voters)[is_split]]
+        )
+        backers = [np.concatenate([kinds, split_indexes[kinds[is_split[kinds]]]]) for kinds in self._backers]
+        index = self.standing.places[project]
+        backers[index] = np.union1d(backers[index], np.flatnonzero(added_voters))
         voters = self._voters.copy()
-        voters[place] = int(weights[backers[place]].sum())
+        voters[index] = int(weights[backers[index]].sum())
         return _shares(self.standing, weights, backers, voters)
 
 
-def _shares(standing: ScoredRound, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]) -> Shares:
+def _shares(scored: ScoredRound, weights: Rows, backers: Sequence[Rows], voters: Sequence[int]) -> Shares:
     """Build an Equal Shares backend: NumPy, or plain Python above `MOST_VOTERS` voters."""
-    electorate = Electorate.of(standing.data, standing.rule)
+    electorate = Electorate.of(scored.data, scored.rule)
     if electorate.voters > MOST_VOTERS:
-        listed = tuple(tuple(kinds.tolist()) for kinds in backers)
-        return equal_shares_plain.Shares(electorate, tuple(weights.tolist()), listed)
+        backer_tuples = tuple(tuple(kinds.tolist()) for kinds in backers)
+        return equal_shares_plain.Shares(electorate, tuple(weights.tolist()), backer_tuples)
     return equal_shares_numpy.Shares(electorate, weights.astype(np.float64), tuple(backers), tuple(voters))

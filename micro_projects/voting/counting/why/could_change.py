@@ -83,27 +83,27 @@ def could_change(
     if recounts.base.needs_lot:
         return Verdict(True, exact=False)
     threshold = recounts.least if rule.name in THRESHOLD else (lambda cast: None)
-    reach = Reach(data, ties, allowed, threshold, missing, surplus)
+    bounds = Reach(data, ties, allowed, threshold, missing, surplus)
     winners = frozenset(recounts.base.winners)
-    if rule.name in GREEDY and proven_same(reach, rule, winners, rule.name == "greedy_no_skip"):
+    if rule.name in GREEDY and proven_same(bounds, rule, winners, rule.name == "greedy_no_skip"):
         return Verdict(False)
-    most = max(3, MOST_BALLOTS // max(1, len(data.ballots)))
-    if _assignments(reach) <= min(MOST_ASSIGNMENTS, most):
-        return _first(recounts, _every(reach)) or Verdict(False)
-    aimed = islice(_aimed(reach, rule, winners), min(MOST_RECOUNTS, most))
-    return _first(recounts, aimed) or Verdict(True, exact=False)
+    max_recounts = max(3, MOST_BALLOTS // max(1, len(data.ballots)))
+    if _assignments(bounds) <= min(MOST_ASSIGNMENTS, max_recounts):
+        return _first(recounts, _every(bounds)) or Verdict(False)
+    likely = islice(_aimed(bounds, rule, winners), min(MOST_RECOUNTS, max_recounts))
+    return _first(recounts, likely) or Verdict(True, exact=False)
 
 
-def _first(recounts: _Recounts, tried: Iterable[Assignment]) -> Verdict | None:
+def _first(recounts: _Recounts, assignments: Iterable[Assignment]) -> Verdict | None:
     """Recount under each hypothesis about missing and surplus ballots.
 
     Return a "could change" verdict with the first that changes the winners or needs a random draw, or None.
     """
-    for assignment in tried:
-        counted = recounts.of(assignment)
-        if counted.needs_lot or set(counted.winners) != set(recounts.base.winners):
-            undecided = bool(counted.needs_lot)
-            return Verdict(True, witness=replace(assignment, winners=counted.winners, undecided=undecided))
+    for assignment in assignments:
+        result = recounts.of(assignment)
+        if result.needs_lot or set(result.winners) != set(recounts.base.winners):
+            undecided = bool(result.needs_lot)
+            return Verdict(True, witness=replace(assignment, winners=result.winners, undecided=undecided))
     return None
 
 
@@ -138,10 +138,10 @@ class _Recounts:
 # Exhaustive search
 
 
-def _assignments(reach: Reach) -> int:
+def _assignments(bounds: Reach) -> int:
     """Return an upper bound on the number of possible assignments of missing and surplus ballots."""
-    added = sum(_multisets(_sayings(reach), n) for n in range(reach.missing + 1))
-    removed = sum(_multisets(len(reach.data.ballots), n) for n in range(reach.surplus + 1))
+    added = sum(_multisets(_sayings(bounds), size) for size in range(bounds.missing + 1))
+    removed = sum(_multisets(len(bounds.data.ballots), size) for size in range(bounds.surplus + 1))
     return added * removed
 
 
@@ -150,89 +150,89 @@ def _multisets(kinds: int, size: int) -> int:
     return comb(kinds + size - 1, size) if kinds else int(size == 0)
 
 
-def _sayings(reach: Reach) -> int:
+def _sayings(bounds: Reach) -> int:
     """Return an upper bound on the number of different valid ballots."""
-    named, allowed = len(reach.choosable), reach.allowed
-    if reach.data.form == "points":
-        return comb(named + allowed.points, allowed.points) - 1
-    if reach.data.form == "ranked":
-        return sum(perm(named, n) for n in range(1, min(allowed.most, named) + 1))
-    return sum(comb(named, n) for n in range(1, _most_named(reach) + 1))
+    project_count, allowed = len(bounds.choosable), bounds.allowed
+    if bounds.data.form == "points":
+        return comb(project_count + allowed.points, allowed.points) - 1
+    if bounds.data.form == "ranked":
+        return sum(perm(project_count, size) for size in range(1, min(allowed.most, project_count) + 1))
+    return sum(comb(project_count, size) for size in range(1, _most_named(bounds) + 1))
 
 
-def _most_named(reach: Reach) -> int:
+def _most_named(bounds: Reach) -> int:
     """Return the largest number of projects that one ballot may name."""
-    named = len(reach.choosable)
-    return named if reach.allowed.budgeted else min(reach.allowed.most, named)
+    project_count = len(bounds.choosable)
+    return project_count if bounds.allowed.budgeted else min(bounds.allowed.most, project_count)
 
 
-def _every(reach: Reach) -> Iterator[Assignment]:
+def _every(bounds: Reach) -> Iterator[Assignment]:
     """Yield every possible assignment of missing and surplus ballots."""
-    sayings = list(_every_saying(reach))
-    counted = dict(reach.data.ballots)
-    for more, fewer in product(range(reach.missing + 1), range(reach.surplus + 1)):
-        for removed in combinations_with_replacement(counted, fewer):
-            if all(times <= counted[ballot] for ballot, times in Counter(removed).items()):
-                for added in combinations_with_replacement(sayings, more):
+    possible_ballots = list(_every_saying(bounds))
+    ballot_counts = dict(bounds.data.ballots)
+    for added_count, removed_count in product(range(bounds.missing + 1), range(bounds.surplus + 1)):
+        for removed in combinations_with_replacement(ballot_counts, removed_count):
+            if all(times <= ballot_counts[ballot] for ballot, times in Counter(removed).items()):
+                for added in combinations_with_replacement(possible_ballots, added_count):
                     yield Assignment(added, removed)
 
 
-def _every_saying(reach: Reach) -> Iterator[Ballot]:
+def _every_saying(bounds: Reach) -> Iterator[Ballot]:
     """Yield every valid non-empty ballot that could be cast in the round."""
-    codes = [project.id for project in reach.choosable]
-    if reach.data.form == "points":
-        yield from _every_points(codes, reach.allowed.points)
+    codes = [project.id for project in bounds.choosable]
+    if bounds.data.form == "points":
+        yield from _every_points(codes, bounds.allowed.points)
         return
-    costs = {project.id: project.cost for project in reach.choosable}
-    chosen = permutations if reach.data.form == "ranked" else combinations
-    for n in range(1, _most_named(reach) + 1):
-        for named in chosen(codes, n):
-            if not reach.allowed.budgeted or sum(costs[code] for code in named) <= reach.data.budget:
-                yield Ballot(tuple(named))
+    costs = {project.id: project.cost for project in bounds.choosable}
+    arrange = permutations if bounds.data.form == "ranked" else combinations
+    for size in range(1, _most_named(bounds) + 1):
+        for choices in arrange(codes, size):
+            if not bounds.allowed.budgeted or sum(costs[code] for code in choices) <= bounds.data.budget:
+                yield Ballot(tuple(choices))
 
 
 def _every_points(codes: list[str], points: int) -> Iterator[Ballot]:
     """Yield every non-empty points ballot that distributes at most `points` among the projects."""
 
-    def shares(codes: list[str], left: int) -> Iterator[tuple[tuple[str, int], ...]]:
-        """Yield every way to give at most `left` points to `codes`, as (code, points) pairs without zeros."""
+    def iter_distributions(codes: list[str], remaining: int) -> Iterator[tuple[tuple[str, int], ...]]:
+        """Yield every way to give at most `remaining` points to `codes`, as (code, points) pairs without zeros."""
         if not codes:
             yield ()
             return
-        for given in range(left + 1):
-            for rest in shares(codes[1:], left - given):
-                yield ((codes[0], given), *rest) if given else rest
+        for amount in range(remaining + 1):
+            for rest in iter_distributions(codes[1:], remaining - amount):
+                yield ((codes[0], amount), *rest) if amount else rest
 
-    for share in shares(codes, points):
-        if share:
-            yield Ballot(tuple(code for code, _ in share), tuple(given for _, given in share))
+    for distribution in iter_distributions(codes, points):
+        if distribution:
+            yield Ballot(tuple(code for code, _ in distribution), tuple(amount for _, amount in distribution))
 
 
 # Targeted search
 
 
-def _aimed(reach: Reach, rule: Rule, winners: frozenset[str]) -> Iterator[Assignment]:
+def _aimed(bounds: Reach, rule: Rule, winners: frozenset[str]) -> Iterator[Assignment]:
     """Yield hypotheses about missing and surplus ballots that are likely to change the winners: those that most
     help each unfunded project, then those that most hurt each winner.
     """
-    aims = unsettled(reach, rule, winners)
+    targets = unsettled(bounds, rule, winners)
     if rule.name not in GREEDY:
-        aims = [p for p in reach.choosable if p.id not in winners]
-    aims.sort(key=lambda p: (-reach.scores[p.id], p.id))
-    rivals = sorted(winners, key=lambda code: (reach.scores[code], code))
-    for project in aims:
-        for added in _some((_only(reach, project),), reach.missing):
-            yield Assignment(added, _surplus(reach, rivals, project.id))
-            for rival in rivals if reach.surplus else ():
-                yield Assignment(added, _surplus(reach, [rival], project.id))
+        targets = [candidate for candidate in bounds.choosable if candidate.id not in winners]
+    targets.sort(key=lambda candidate: (-bounds.scores[candidate.id], candidate.id))
+    rivals = sorted(winners, key=lambda code: (bounds.scores[code], code))
+    for project in targets:
+        for added in _some((_only(bounds, project),), bounds.missing):
+            yield Assignment(added, _surplus(bounds, rivals, project.id))
+            for rival in rivals if bounds.surplus else ():
+                yield Assignment(added, _surplus(bounds, [rival], project.id))
     for rival in rivals:
-        gone = _surplus(reach, [rival], "")
-        others = [p for p in reach.choosable if p.id != rival]
+        removed = _surplus(bounds, [rival], "")
+        others = [candidate for candidate in bounds.choosable if candidate.id != rival]
         for other in others:
-            for added in _some((_only(reach, other),), reach.missing):
-                yield Assignment(added, gone)
-        for added in _some(tuple(_only(reach, other) for other in others), reach.missing):
-            yield Assignment(added, gone)
+            for added in _some((_only(bounds, other),), bounds.missing):
+                yield Assignment(added, removed)
+        for added in _some(tuple(_only(bounds, other) for other in others), bounds.missing):
+            yield Assignment(added, removed)
 
 
 def _some(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, ...]]:
@@ -241,29 +241,29 @@ def _some(ballots: tuple[Ballot, ...], missing: int) -> Iterator[tuple[Ballot, .
     """
     for size in sorted({missing, -(-missing // 2), min(1, missing)}, reverse=True):
         if ballots or not size:
-            yield tuple(ballots[n % len(ballots)] for n in range(size))
+            yield tuple(ballots[index % len(ballots)] for index in range(size))
 
 
-def _only(reach: Reach, project: Project) -> Ballot:
+def _only(bounds: Reach, project: Project) -> Ballot:
     """Return a ballot that gives all its support to one project."""
-    points = (reach.allowed.points,) if reach.data.form == "points" else ()
+    points = (bounds.allowed.points,) if bounds.data.form == "points" else ()
     return Ballot((project.id,), points)
 
 
-def _surplus(reach: Reach, against: list[str], for_: str) -> tuple[Ballot, ...]:
-    """Pick as surplus the counted ballots that most favour the projects `against` and least favour `for_`."""
-    if not reach.surplus:
+def _surplus(bounds: Reach, rivals: list[str], target: str) -> tuple[Ballot, ...]:
+    """Pick as surplus the counted ballots that most favour the projects `rivals` and least favour `target`."""
+    if not bounds.surplus:
         return ()
 
-    def weight(ballot: Ballot) -> tuple[Any, ...]:
+    def rank_ballot(ballot: Ballot) -> tuple[Any, ...]:
         """Return a sort key that puts first the ballots that most favour `against` over `for_`."""
-        one = worth(reach.data, ballot)
-        does = sum(one.get(code, 0) for code in against) - len(against) * one.get(for_, 0)
-        return -does, ballot.projects, ballot.points
+        scores = worth(bounds.data, ballot)
+        advantage = sum(scores.get(code, 0) for code in rivals) - len(rivals) * scores.get(target, 0)
+        return -advantage, ballot.projects, ballot.points
 
     removed: list[Ballot] = []
-    for ballot, times in sorted(reach.data.ballots, key=lambda pair: weight(pair[0])):
-        removed += [ballot] * min(times, reach.surplus - len(removed))
-        if len(removed) == reach.surplus:
+    for ballot, times in sorted(bounds.data.ballots, key=lambda pair: rank_ballot(pair[0])):
+        removed += [ballot] * min(times, bounds.surplus - len(removed))
+        if len(removed) == bounds.surplus:
             break
     return tuple(removed)

@@ -37,11 +37,11 @@ class Others:
 
 def not_choosing(data: RoundData) -> dict[str, int]:
     """Return, for each project, the number of ballots that do not name it: the most extra votes it could get."""
-    found = dict.fromkeys((project.id for project in data.projects), data.cast)
+    counts = dict.fromkeys((project.id for project in data.projects), data.cast)
     for ballot, times in data.ballots:
         for project in set(ballot.projects):
-            found[project] -= times
-    return found
+            counts[project] -= times
+    return counts
 
 
 class WhatIf:
@@ -73,17 +73,17 @@ class WhatIf:
         self._terms = terms
         self._contest, self._purses = list(contest), list(purses)
         self._keys = [self.standing.key(project) for project in self._contest]
-        self._places = {project.id: place for place, project in enumerate(self._contest)}
+        self._places = {project.id: position for position, project in enumerate(self._contest)}
 
     def without(self, project: Project) -> Others:
         """Return the greedy pass without `project`, recomputing only the part after it, and only if needed."""
-        at = self._places.get(project.id)
-        if at is None:  # Withdrawn or below the threshold, so never considered.
+        position = self._places.get(project.id)
+        if position is None:  # Withdrawn or below the threshold, so never considered.
             return Others(self._terms, self._keys, self._purses)
-        before, after = self._purses[: at + 1], self._purses[at + 2 :]
-        if self._purses[at + 1] is not self._purses[at]:  # Its step changed the budget state.
-            after = spend(self._purses[at], self._terms, self._contest[at + 1 :])[1][1:]
-        return Others(self._terms, self._keys[:at] + self._keys[at + 1 :], before + after)
+        before, after = self._purses[: position + 1], self._purses[position + 2 :]
+        if self._purses[position + 1] is not self._purses[position]:  # Its step changed the budget state.
+            after = spend(self._purses[position], self._terms, self._contest[position + 1 :])[1][1:]
+        return Others(self._terms, self._keys[:position] + self._keys[position + 1 :], before + after)
 
     def more(self, project: Project, others: Others) -> int | None:
         """Return the fewest extra voters (or points) with which `project` would be funded.
@@ -91,25 +91,29 @@ class WhatIf:
         None if it is withdrawn, costs more than the whole budget allows, or would lose even with every voter's
         support.
         """
-        places = range(len(others.purses))
-        fails = bisect_left(places, True, key=lambda n: not others.funds(project, n, project.cost))
-        if project.withdrawn or not fails:
+        positions = range(len(others.purses))
+        first_unfunded = bisect_left(
+            positions, True, key=lambda position: not others.funds(project, position, project.cost)
+        )
+        if project.withdrawn or not first_unfunded:
             return None
         score = self.standing.scores[project.id]
-        more = 0 if self.least is None else max(0, ceil(self.least - score))
-        if fails < len(places):  # It must outrank the first project that leaves too little for it.
-            rival = others.keys[fails - 1]
-            more = max(more, ceil(-rival[0] - score))
-            if self._supposed(project, more) > rival:
-                more += 1
-        return more if not self._choosing or more <= self._others[project.id] else None
+        extra = 0 if self.least is None else max(0, ceil(self.least - score))
+        if first_unfunded < len(
+            positions
+        ):  # It must outrank the first project that leaves too little for it.
+            rival = others.keys[first_unfunded - 1]
+            extra = max(extra, ceil(-rival[0] - score))
+            if self._supposed(project, extra) > rival:
+                extra += 1
+        return extra if not self._choosing or extra <= self._others[project.id] else None
 
-    def _supposed(self, project: Project, more: int) -> Key:
-        """Return the project's sort key with `more` extra points, counted as voters too if `choosing` is set."""
-        standing = self.standing
-        votes = standing.votes[project.id] + (more if self._choosing else 0)
-        tie = standing.ties.key(project, project.cost, votes, standing.places[project.id], supposed=True)
-        return (-(standing.scores[project.id] + more), *tie)
+    def _supposed(self, project: Project, extra: int) -> Key:
+        """Return the project's sort key with `extra` extra points, counted as voters too if `choosing` is set."""
+        scored = self.standing
+        votes = scored.votes[project.id] + (extra if self._choosing else 0)
+        tie = scored.ties.key(project, project.cost, votes, scored.places[project.id], supposed=True)
+        return (-(scored.scores[project.id] + extra), *tie)
 
     def highest_cost(self, project: Project, others: Others) -> Number | None:
         """Return the highest cost at which `project` would have been funded, as a multiple of the data's unit.
@@ -124,8 +128,8 @@ class WhatIf:
         while high - low > 1:
             middle = (low + high) // 2
             cost = middle * self.step
-            place = bisect_left(others.keys, self.standing.supposed_key(project, cost=cost))
-            if others.funds(project, place, cost):
+            position = bisect_left(others.keys, self.standing.supposed_key(project, cost=cost))
+            if others.funds(project, position, cost):
                 low = middle
             else:
                 high = middle

@@ -29,21 +29,23 @@ class Supporters:
     def __init__(self, data: RoundData) -> None:
         """Index, for each project in a voting round, the distinct ballots that name it and those that support it."""
         self.weights: Rows = np.array([times for _, times in data.ballots], dtype=np.int64)
-        named: dict[str, list[int]] = {project.id: [] for project in data.projects}
-        supported: dict[str, list[int]] = {project.id: [] for project in data.projects}
+        naming_rows: dict[str, list[int]] = {project.id: [] for project in data.projects}
+        supporting_rows: dict[str, list[int]] = {project.id: [] for project in data.projects}
         for row, (ballot, _) in enumerate(data.ballots):
             for project in dict.fromkeys(ballot.projects):
-                named[project].append(row)
+                naming_rows[project].append(row)
             for project in backed(data, ballot):
-                supported[project].append(row)
-        self._named = named
-        self.of: dict[str, Rows] = {p: np.array(rows, dtype=np.int64) for p, rows in supported.items()}
+                supporting_rows[project].append(row)
+        self._named = naming_rows
+        self.of: dict[str, Rows] = {
+            project: np.array(rows, dtype=np.int64) for project, rows in supporting_rows.items()
+        }
 
     def free(self, project: str) -> NDArray[np.bool_]:
         """Return a mask of the ballots that do not name the project, whose voters could have added it."""
-        found = np.ones(len(self.weights), dtype=bool)
-        found[self._named[project]] = False
-        return found
+        mask = np.ones(len(self.weights), dtype=bool)
+        mask[self._named[project]] = False
+        return mask
 
 
 class Money:
@@ -71,19 +73,19 @@ class Money:
         """
         self.has[t + 1], self.gone[t + 1] = self.has[t], self.gone[t]
         self.paid[rows, t] = 1
-        left = self.has[t, rows] - price
-        out = left < -self.near
-        for place in np.flatnonzero((np.abs(left) <= self.near) & ~self.gone[t, rows]):
-            out[place] = self.start <= self._prices_paid(t + 1, int(rows[place]))
-        out |= self.gone[t, rows]
-        self.has[t + 1, rows] = np.where(out, 0.0, left)
-        self.gone[t + 1, rows] |= out
+        balances = self.has[t, rows] - price
+        emptied = balances < -self.near
+        for index in np.flatnonzero((np.abs(balances) <= self.near) & ~self.gone[t, rows]):
+            emptied[index] = self.start <= self._prices_paid(t + 1, int(rows[index]))
+        emptied |= self.gone[t, rows]
+        self.has[t + 1, rows] = np.where(emptied, 0.0, balances)
+        self.gone[t + 1, rows] |= emptied
 
     def _prices_paid(self, t: int, row: int) -> Fraction:
         """Return the exact sum of the prices of the Equal Shares purchases before number `t` that the distinct
         ballot `row` supported.
         """
-        return sum((self.prices[r] for r in np.flatnonzero(self.paid[row, :t])), Fraction(0))
+        return sum((self.prices[purchase] for purchase in np.flatnonzero(self.paid[row, :t])), Fraction(0))
 
     def _pattern(self, t: int, row: int) -> bytes:
         """Return a key for a distinct ballot's payments before Equal Shares purchase `t`; ballots with equal keys
@@ -103,16 +105,19 @@ class Money:
 
         If `most` is None, returns their total balance and False.
         """
-        has, least = self.has[t, rows], Fraction(0)
+        balances, full_price = self.has[t, rows], Fraction(0)
         if most is None:
             full = np.zeros(len(rows), dtype=bool)
         else:
-            full, least = self._at_least(t, rows, has, most), most
-        below = ~full & ~self.gone[t, rows]
-        voters = weights[below]
-        total = least * int(weights[full].sum()) + self.start * int(voters.sum())
-        times = voters @ self.paid[rows[below], :t]
-        total -= sum((self.prices[r] * int(n) for r, n in enumerate(times) if n), Fraction(0))
+            full, full_price = self._at_least(t, rows, balances, most), most
+        partial = ~full & ~self.gone[t, rows]
+        voters = weights[partial]
+        total = full_price * int(weights[full].sum()) + self.start * int(voters.sum())
+        payer_counts = voters @ self.paid[rows[partial], :t]
+        total -= sum(
+            (self.prices[purchase] * int(count) for purchase, count in enumerate(payer_counts) if count),
+            Fraction(0),
+        )
         return total, bool(full.any())
 
     def price(self, t: int, rows: Rows, weights: Rows, cost: Number) -> Fraction | None:
@@ -122,44 +127,50 @@ class Money:
         """
         if not cost:
             return Fraction(0)
-        has, target = self.has[t, rows], float(cost)
-        together = float((has * weights).sum())
-        if together < target * (1 - NEAR) - self.near:
+        balances, target = self.has[t, rows], float(cost)
+        total = float((balances * weights).sum())
+        if total < target * (1 - NEAR) - self.near:
             return None
-        if together < target * (1 + NEAR) + self.near and self.pool(t, rows, weights, None)[0] < cost:
+        if total < target * (1 + NEAR) + self.near and self.pool(t, rows, weights, None)[0] < cost:
             return None
-        order = np.argsort(has)
-        has, many = has[order], weights[order]
-        rest = np.cumsum(many[::-1])[::-1]
-        reach = np.cumsum(has * many) - has * many + has * rest  # Σ min(balance, y) with y at each balance.
-        at = min(int(np.searchsorted(reach, target)), len(has) - 1)
-        guess = Fraction((target - float((has[:at] * many[:at]).sum())) / int(rest[at]))
+        order = np.argsort(balances)
+        balances, counts = balances[order], weights[order]
+        remaining_voters = np.cumsum(counts[::-1])[::-1]
+        raised_at_balance = (
+            np.cumsum(balances * counts) - balances * counts + balances * remaining_voters
+        )  # Σ min(balance, y) with y at each balance.
+        index = min(int(np.searchsorted(raised_at_balance, target)), len(balances) - 1)
+        guess = Fraction(
+            (target - float((balances[:index] * counts[:index]).sum())) / int(remaining_voters[index])
+        )
         while True:  # Refine the float guess until the set of full payers gives the same exact price.
             full = self._at_least(t, rows, self.has[t, rows], guess)
             if (
                 not full.any()
             ):  # The guess exceeds every balance, so restart from the richest voter's exact balance.
-                guess = max(map(self._falling(t), rows[self.has[t, rows] >= has[-1] - self.near].tolist()))
+                guess = max(
+                    map(self._falling(t), rows[self.has[t, rows] >= balances[-1] - self.near].tolist())
+                )
                 continue
-            below, _ = self.pool(t, rows[~full], weights[~full], None)
-            exact = (cost - below) / int(weights[full].sum())
+            partial_total, _ = self.pool(t, rows[~full], weights[~full], None)
+            exact = (cost - partial_total) / int(weights[full].sum())
             if exact == guess:
                 return exact
             guess = exact
 
-    def _at_least(self, t: int, rows: Rows, has: NDArray[Any], most: Fraction) -> NDArray[np.bool_]:
-        """Return a mask of the rows whose balance before purchase `t` is at least `most`, exact in close cases."""
-        limit = float(most)
-        near = self.near + NEAR * abs(limit)
-        found = has > limit + near
-        known: dict[bytes, bool] = {}
-        for place in np.flatnonzero(np.abs(has - limit) <= near):
-            row = int(rows[place])
+    def _at_least(self, t: int, rows: Rows, balances: NDArray[Any], threshold: Fraction) -> NDArray[np.bool_]:
+        """Return a mask of the rows whose balance before purchase `t` is at least `threshold`, exact in close cases."""
+        limit = float(threshold)
+        tolerance = self.near + NEAR * abs(limit)
+        mask = balances > limit + tolerance
+        cache: dict[bytes, bool] = {}
+        for index in np.flatnonzero(np.abs(balances - limit) <= tolerance):
+            row = int(rows[index])
             pattern = self._pattern(t, row)
-            if pattern not in known:
-                known[pattern] = self.exact(t, row) >= most
-            found[place] = known[pattern]
-        return found
+            if pattern not in cache:
+                cache[pattern] = self.exact(t, row) >= threshold
+            mask[index] = cache[pattern]
+        return mask
 
     def richest(self, t: int, rows: Rows, voters: int) -> tuple[Rows, Rows]:
         """Pick the `voters` richest voters before purchase `t`; return their rows and how many come from each.
@@ -167,33 +178,33 @@ class Money:
         `rows` must be sorted by descending float balance.
         """
         weights = self.who.weights[rows]
-        reach = np.cumsum(weights)
-        at = int(np.searchsorted(reach, voters))
-        if at >= len(rows):
+        cumulative = np.cumsum(weights)
+        index = int(np.searchsorted(cumulative, voters))
+        if index >= len(rows):
             return rows, weights
-        edge = self.has[t, rows[at]]
-        same = np.flatnonzero(np.abs(self.has[t, rows] - edge) <= self.near)
-        if len(same) > 1:
-            first, last = int(same[0]), int(same[-1]) + 1
-            inside = sorted(rows[first:last].tolist(), key=self._falling(t), reverse=True)
+        cutoff = self.has[t, rows[index]]
+        near_cutoff = np.flatnonzero(np.abs(self.has[t, rows] - cutoff) <= self.near)
+        if len(near_cutoff) > 1:
+            first, last = int(near_cutoff[0]), int(near_cutoff[-1]) + 1
+            sorted_rows = sorted(rows[first:last].tolist(), key=self._falling(t), reverse=True)
             rows = rows.copy()
-            rows[first:last] = inside
+            rows[first:last] = sorted_rows
             weights = self.who.weights[rows]
-            reach = np.cumsum(weights)
-            at = int(np.searchsorted(reach, voters))
-        taken = weights[: at + 1].copy()
-        taken[at] = voters - (int(reach[at - 1]) if at else 0)
-        return rows[: at + 1], taken
+            cumulative = np.cumsum(weights)
+            index = int(np.searchsorted(cumulative, voters))
+        taken_counts = weights[: index + 1].copy()
+        taken_counts[index] = voters - (int(cumulative[index - 1]) if index else 0)
+        return rows[: index + 1], taken_counts
 
     def _falling(self, t: int) -> Any:
         """Return a memoised function giving a voter row's exact balance before purchase `t`, for use as a sort key."""
-        known: dict[bytes, Fraction] = {}
+        cache: dict[bytes, Fraction] = {}
 
-        def value(row: int) -> Fraction:
+        def get_balance(row: int) -> Fraction:
             """Return a voter row's exact balance, cached by its pattern of purchases."""
             pattern = self._pattern(t, row)
-            if pattern not in known:
-                known[pattern] = self.exact(t, row)
-            return known[pattern]
+            if pattern not in cache:
+                cache[pattern] = self.exact(t, row)
+            return cache[pattern]
 
-        return value
+        return get_balance

@@ -89,99 +89,103 @@ class SharesCount:
 
         The original run is reused if the project was not bought in it.
         """
-        begin = self.trace.start if start is None else start
-        if begin == self.trace.start and project.id not in self._bought:
+        voter_budget = self.trace.start if start is None else start
+        if voter_budget == self.trace.start and project.id not in self._bought:
             return self._as_it_was
-        standing = changed(self._backing.standing, project, replace(project, withdrawn=True))
-        shares = self._backing.shares(standing)
-        unit, rank = shares.electorate.unit, Method(standing, shares, self.rising, self.completed).ranks()
-        course = shares.run(begin / unit, rank)
-        assert course is not None
+        scored = changed(self._backing.standing, project, replace(project, withdrawn=True))
+        shares = self._backing.shares(scored)
+        unit, rank = shares.electorate.unit, Method(scored, shares, self.rising, self.completed).ranks()
+        shares_run = shares.run(voter_budget / unit, rank)
+        assert shares_run is not None
         purchases = tuple(
-            purchase(standing.data.projects[bought.project], bought, unit) for bought in course.bought
+            purchase(scored.data.projects[bought.project], bought, unit) for bought in shares_run.bought
         )
-        money = Money(self.who, begin, purchases)
-        what_if = SharesWhatIf(self.standing, money, purchases)
-        return Run(money, what_if, self._completed(standing, purchases) if self.completed else None)
+        balances = Money(self.who, voter_budget, purchases)
+        what_if = SharesWhatIf(self.standing, balances, purchases)
+        return Run(balances, what_if, self._completed(scored, purchases) if self.completed else None)
 
     @cached_property
     def _as_it_was(self) -> Run:
         """Return the original count as a run that can answer what-if questions."""
         trace = self.trace
-        rest = None if trace.completion is None else self._what_if(trace.completion)
-        return Run(self.money, SharesWhatIf(self.standing, self.money, trace.purchases), rest)
+        completion = None if trace.completion is None else self._what_if(trace.completion)
+        return Run(self.money, SharesWhatIf(self.standing, self.money, trace.purchases), completion)
 
     def _what_if(self, completion: Completion) -> WhatIf:
         """Build the what-if analysis of the greedy completion phase."""
         return WhatIf(self.standing, completion.terms, completion.contest, completion.purses, choosing=True)
 
-    def _completed(self, standing: ScoredRound, purchases: tuple[Purchase, ...]) -> WhatIf:
+    def _completed(self, scored: ScoredRound, purchases: tuple[Purchase, ...]) -> WhatIf:
         """Run the greedy completion that follows these purchases and return it for counterfactual queries."""
         bought = {purchase.project for purchase in purchases}
-        terms = Terms(False, standing.rule.groups())
-        budget = standing.data.budget
-        left = budget - sum(purchase.cost for purchase in purchases)
-        taken = {group: name for name in bought for group in terms.groups.get(name, ())}
-        purse = BudgetState(max(0, left), standing.rule.overshoot * budget if left >= 0 else 0, taken=taken)
-        contest = tuple(project for project in standing.ranked() if project.id not in bought)
-        _, purses = spend(purse, terms, contest)
-        return self._what_if(Completion(contest, tuple(purses), terms))
+        terms = Terms(False, scored.rule.groups())
+        budget = scored.data.budget
+        remaining = budget - sum(purchase.cost for purchase in purchases)
+        taken_groups = {group: name for name in bought for group in terms.groups.get(name, ())}
+        budget_state = BudgetState(
+            max(0, remaining), scored.rule.overshoot * budget if remaining >= 0 else 0, taken=taken_groups
+        )
+        candidates = tuple(project for project in scored.ranked() if project.id not in bought)
+        _, budget_states = spend(budget_state, terms, candidates)
+        return self._what_if(Completion(candidates, tuple(budget_states), terms))
 
     # Recounts
 
     def at_cost(self, project: Project, cost: Number) -> Recount:
         """Recount the round with `project` at `cost`."""
-        instead = replace(project, cost=cost)
-        standing = changed(self._backing.standing, project, instead)
-        return self._again(standing, self._backing.shares(standing), instead)
+        repriced = replace(project, cost=cost)
+        scored = changed(self._backing.standing, project, repriced)
+        return self._again(scored, self._backing.shares(scored), repriced)
 
     def with_voters(self, project: Project, run: Run, moment: int, voters: int) -> Recount:
         """Recount the round with `voters` extra supporters of `project`, each giving one point.
 
         They are the non-supporters with the highest balances before purchase `moment` of `run`.
         """
-        free = run.money.who.free(project.id)
-        falling = run.purchases.falling[moment]
-        rows, times = run.money.richest(moment, falling[free[falling]], voters)
-        old = self._backing.standing
-        standing = replace(
-            old,
-            votes={**old.votes, project.id: old.votes[project.id] + voters},
-            scores={**old.scores, project.id: old.scores[project.id] + voters},
+        non_supporters = run.money.who.free(project.id)
+        by_balance = run.purchases.falling[moment]
+        rows, times = run.money.richest(moment, by_balance[non_supporters[by_balance]], voters)
+        original = self._backing.standing
+        scored = replace(
+            original,
+            votes={**original.votes, project.id: original.votes[project.id] + voters},
+            scores={**original.scores, project.id: original.scores[project.id] + voters},
         )
-        return self._again(standing, self._backing.also_chosen(project.id, rows, times), project, voters)
+        return self._again(scored, self._backing.also_chosen(project.id, rows, times), project, voters)
 
-    def _again(self, standing: ScoredRound, shares: Shares, project: Project, more: int = 0) -> Recount:
+    def _again(self, scored: ScoredRound, shares: Shares, project: Project, extra_voters: int = 0) -> Recount:
         """Recount a modified round and report whether `project` is funded, at which per-voter budget and any
         excess.
         """
         self._between()
-        ties = standing.ties
+        ties = scored.ties
         if ties.rule == "lot" and project.id not in ties.lot:  # It loses any draw that was not held.
             drawn = sorted(ties.lot, key=lambda name: ties.lot[name])
             names = sorted(
-                p.id for p in standing.data.projects if p.id not in ties.lot and p.id != project.id
+                other.id
+                for other in scored.data.projects
+                if other.id not in ties.lot and other.id != project.id
             )
             order = [*drawn, *names, project.id]
-            standing = replace(standing, ties=Ties("lot", {name: rank for rank, name in enumerate(order)}))
-        method = Method(standing, shares, self.rising, self.completed)
+            scored = replace(scored, ties=Ties("lot", {name: rank for rank, name in enumerate(order)}))
+        method = Method(scored, shares, self.rising, self.completed)
         if not self.rising:
             return Recount(project.id in method.outcome(method.ranks()).winners, self.trace.start, 0)
-        ended, (first, step) = self._levels.count(method, project, more), method.starts()
-        start = (first + ended.raises * step) * shares.electorate.unit
-        return Recount(method.funds(project, ended.bought), start, _over(standing, ended.beyond, project))
+        result, (first, step) = self._levels.count(method, project, extra_voters), method.starts()
+        start = (first + result.raises * step) * shares.electorate.unit
+        return Recount(method.funds(project, result.bought), start, _over(scored, result.beyond, project))
 
 
-def _over(standing: ScoredRound, beyond: Sequence[int] | None, project: Project) -> Number:
-    """Return by how much the projects in `beyond` exceed the budget plus overshoot allowance, or 0 if `project` is
+def _over(scored: ScoredRound, overspending_purchases: Sequence[int] | None, project: Project) -> Number:
+    """Return by how much the projects in `overspending_purchases` exceed the budget plus overshoot allowance, or 0 if `project` is
     not among them.
     """
-    if beyond is None or standing.places[project.id] not in beyond:
+    if overspending_purchases is None or scored.places[project.id] not in overspending_purchases:
         return 0
-    budget = standing.data.budget
-    spent = sum(standing.data.projects[place].cost for place in beyond)
-    over = spent - budget - standing.rule.overshoot * budget
-    return over if over > 0 else 0
+    budget = scored.data.budget
+    spent = sum(scored.data.projects[index].cost for index in overspending_purchases)
+    excess = spent - budget - scored.rule.overshoot * budget
+    return excess if excess > 0 else 0
 
 
 def counterfactuals(asked: SharesCount, project: Project, funded: bool) -> tuple[int | None, Number | None]:
@@ -202,119 +206,128 @@ def counterfactuals(asked: SharesCount, project: Project, funded: bool) -> tuple
     return _fewest(run, project), highest
 
 
-def _surely_funded_at(counted: Count, project: Project) -> Number:
+def _surely_funded_at(result: Count, project: Project) -> Number:
     """Return a cost at which a funded project is certainly funded: its own, or one step less if a draw is pending.
 
     A counterfactual project loses any draw that was not held.
     """
-    ties = counted.standing.ties
+    ties = result.standing.ties
     undrawn = ties.rule == "lot" and project.id not in ties.lot
-    provisional = undrawn and (counted.needs_lot or not ties.reported)
-    return project.cost - counted.data.step if provisional else project.cost
+    provisional = undrawn and (result.needs_lot or not ties.reported)
+    return project.cost - result.data.step if provisional else project.cost
 
 
 def _highest(run: Run, project: Project) -> Number | None:
     """Return the highest cost at which the project is bought, or funded by the completion, in this run; else None."""
-    bought = run.purchases.highest_cost(project)
+    purchase_cost = run.purchases.highest_cost(project)
     if run.rest is None:
-        return bought
-    return max(bought or 0, run.rest.highest_cost(project, run.rest.without(project)) or 0) or None
+        return purchase_cost
+    return max(purchase_cost or 0, run.rest.highest_cost(project, run.rest.without(project)) or 0) or None
 
 
 def _fewest(run: Run, project: Project) -> int | None:
     """Return the fewest extra supporters with which the project is bought, or funded by the completion; else None."""
-    bought = run.purchases.more(project)
-    after = None if run.rest is None else run.rest.more(project, run.rest.without(project))
-    return min((n for n in (bought.voters if bought else None, after) if n is not None), default=None)
+    by_purchase = run.purchases.more(project)
+    by_completion = None if run.rest is None else run.rest.more(project, run.rest.without(project))
+    return min(
+        (
+            voters
+            for voters in (by_purchase.voters if by_purchase else None, by_completion)
+            if voters is not None
+        ),
+        default=None,
+    )
 
 
-def _confirmed_cost(asked: SharesCount, project: Project, near: Number | None, funded: bool) -> Number | None:
+def _confirmed_cost(
+    recounter: SharesCount, project: Project, guess: Number | None, funded: bool
+) -> Number | None:
     """Find by recounting a cost at which Equal Shares with a rising per-voter budget (Add1) funds the project and
     one unit more does not; None if none is found.
 
-    `near` is the first guess.
+    `guess` is the first guess.
     """
-    step, budget = asked.counted.data.step, asked.counted.data.budget
-    own = int(project.cost / step)
+    step, budget = recounter.counted.data.step, recounter.counted.data.budget
+    own_cost = int(project.cost / step)
     # More than the budget can ever pay.
-    beyond = int((budget + asked.counted.rule.overshoot * budget) / step) + 1
-    low, high = (own, beyond) if funded else (0, min(own, beyond))
+    upper_limit = int((budget + recounter.counted.rule.overshoot * budget) / step) + 1
+    low, high = (own_cost, upper_limit) if funded else (0, min(own_cost, upper_limit))
 
-    def holds(steps: int) -> tuple[bool, Recount]:
+    def recount_at_cost(steps: int) -> tuple[bool, Recount]:
         """Recount with the project costing `steps` cost steps; return whether it is funded, and the recount."""
-        again = asked.at_cost(project, steps * step)
-        return again.funded, again
+        recount = recounter.at_cost(project, steps * step)
+        return recount.funded, recount
 
-    def suggest(steps: int, again: Recount) -> int:
+    def suggest_cost(steps: int, again: Recount) -> int:
         """Return the next cost to try, in cost units, in the search for the highest cost at which the project is
         funded, based on the last recount.
         """
         # Lower the cost by the excess, so that the same outcome is affordable.
         if not again.funded and again.over:
             return steps - ceil(again.over / step)
-        return int((_highest(asked.without(project, again.start), project) or 0) / step)
+        return int((_highest(recounter.without(project, again.start), project) or 0) / step)
 
-    return _edge(holds, suggest, int((near or 0) / step), low, high) * step or None
+    return _edge(recount_at_cost, suggest_cost, int((guess or 0) / step), low, high) * step or None
 
 
-def _confirmed_more(asked: SharesCount, project: Project, run: Run) -> int | None:
+def _confirmed_more(recounter: SharesCount, project: Project, run: Run) -> int | None:
     """Find by recounting a number of extra supporters with which Equal Shares with a rising per-voter budget (Add1)
     funds the project and one fewer does not; None if none is found.
     """
-    bought, least = run.purchases.more(project), _fewest(run, project)
-    moment = bought.moment if bought and bought.voters == least else len(run.money.has) - 1
-    everybody = int(asked.who.weights[asked.who.free(project.id)].sum())
+    by_purchase, estimate = run.purchases.more(project), _fewest(run, project)
+    moment = by_purchase.moment if by_purchase and by_purchase.voters == estimate else len(run.money.has) - 1
+    available_voters = int(recounter.who.weights[recounter.who.free(project.id)].sum())
 
-    def fails(voters: int) -> bool:
+    def is_unfunded(voters: int) -> bool:
         """Return whether the project is still unfunded with this many extra supporters."""
-        return not asked.with_voters(project, run, moment, voters).funded
+        return not recounter.with_voters(project, run, moment, voters).funded
 
-    low, high, near = 0, everybody + 1, least or everybody
-    stride = near // 3 + 1  # Buying it ends Add1 sooner, so it typically needs about a third more.
-    while low < near < high:
-        if fails(near):
-            low, near, stride = near, near + stride, stride * 2
+    low, high, guess = 0, available_voters + 1, estimate or available_voters
+    stride = guess // 3 + 1  # Buying it ends Add1 sooner, so it typically needs about a third more.
+    while low < guess < high:
+        if is_unfunded(guess):
+            low, guess, stride = guess, guess + stride, stride * 2
         else:
-            high, near = near, near - 1 if near == least else low
-    found = _halved(fails, low, high) + 1
-    return found if found <= everybody else None
+            high, guess = guess, guess - 1 if guess == estimate else low
+    needed = _halved(is_unfunded, low, high) + 1
+    return needed if needed <= available_voters else None
 
 
 def _edge(
-    holds: Callable[[int], tuple[bool, Recount]],
+    predicate: Callable[[int], tuple[bool, Recount]],
     suggest: Callable[[int, Recount], int],
-    near: int,
+    guess: int,
     low: int,
     high: int,
 ) -> int:
-    """Return an n for which `holds(n)` is true and `holds(n + 1)` false, given that it is true at `low` and false
+    """Return an n for which `predicate(n)` is true and `predicate(n + 1)` false, given that it is true at `low` and false
     at `high`.
 
-    Starts at `near` and follows `suggest` after each recount, then falls back to bisection.
+    Starts at `guess` and follows `suggest` after each recount, then falls back to bisection.
     """
     for _ in range(SUGGESTIONS):
-        if high - low <= 1 or not low <= near < high:
+        if high - low <= 1 or not low <= guess < high:
             break
-        if near > low:
-            same, again = holds(near)
-            if not same:
-                high, near = near, suggest(near, again)
+        if guess > low:
+            is_true, recount = predicate(guess)
+            if not is_true:
+                high, guess = guess, suggest(guess, recount)
                 continue
-            low = near
+            low = guess
         if low + 1 == high:
             break
-        same, again = holds(low + 1)
-        if not same:
+        is_true, recount = predicate(low + 1)
+        if not is_true:
             return low
-        low, near = low + 1, suggest(low + 1, again)
-    return _halved(lambda middle: holds(middle)[0], low, high)
+        low, guess = low + 1, suggest(low + 1, recount)
+    return _halved(lambda middle: predicate(middle)[0], low, high)
 
 
-def _halved(holds: Callable[[int], bool], low: int, high: int) -> int:
-    """Bisect for an n where `holds(n)` is true and `holds(n + 1)` false, given that it is true at `low` and false
+def _halved(predicate: Callable[[int], bool], low: int, high: int) -> int:
+    """Bisect for an n where `predicate(n)` is true and `predicate(n + 1)` false, given that it is true at `low` and false
     at `high`.
     """
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (middle, high) if holds(middle) else (low, middle)
+        low, high = (middle, high) if predicate(middle) else (low, middle)
     return low

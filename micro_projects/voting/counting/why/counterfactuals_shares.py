@@ -57,19 +57,19 @@ class SharesWhatIf:
         weights = self._money.who.weights[rows]
         if not len(rows):
             return None
-        tops = self._most_costs(project, rows, weights)
+        max_costs = self._most_costs(project, rows, weights)
         best = 0
-        for t in np.argsort(-tops).tolist():
-            if int(tops[t] / float(self._step)) + 2 <= best:
+        for t in np.argsort(-max_costs).tolist():
+            if int(max_costs[t] / float(self._step)) + 2 <= best:
                 break
 
-            def buys(steps: int, t: int = t) -> bool:
+            def is_bought_at(steps: int, t: int = t) -> bool:
                 """Return whether the project would be bought at purchase `t` if it cost `steps` cost steps."""
                 cost = steps * self._step
                 total, full = self._money.pool(t, rows, weights, self._most_paid(t, cost))
                 return self._wins(t, project, cost, 0, total, full)
 
-            best = _last(buys, best, int(tops[t] / float(self._step)) + 2)
+            best = _last(is_bought_at, best, int(max_costs[t] / float(self._step)) + 2)
         return best * self._step if best else None
 
     def _most_costs(self, project: Project, rows: Rows, weights: Rows) -> NDArray[Any]:
@@ -79,28 +79,30 @@ class SharesWhatIf:
         What they can pay is piecewise linear with a corner at each balance: find the last corner that still covers
         the cost, then follow that segment until it does not.
         """
-        last = self._moments(project)
-        has = self._money.has[:last, rows]
-        order = np.argsort(has, axis=1)
-        has, many = np.take_along_axis(has, order, axis=1), weights[order]
-        paid = np.cumsum(has * many, axis=1)
-        rest = many.sum(axis=1, keepdims=True) - np.cumsum(many, axis=1)
-        tops = paid[
+        step_count = self._moments(project)
+        balances = self._money.has[:step_count, rows]
+        order = np.argsort(balances, axis=1)
+        balances, counts = np.take_along_axis(balances, order, axis=1), weights[order]
+        paid = np.cumsum(balances * counts, axis=1)
+        richer_voters = counts.sum(axis=1, keepdims=True) - np.cumsum(counts, axis=1)
+        max_costs = paid[
             :, -1
             # Supporters pay at most their total balance; after the last purchase that is the only limit.
         ].copy()
-        rounds = min(last, len(self._rhos))
+        rounds = min(step_count, len(self._rhos))
         rho = self._rhos[:rounds, None]
         with np.errstate(divide="ignore", invalid="ignore"):
-            at_corner = paid[:rounds] + rest[:rounds] * has[:rounds] - has[:rounds] / rho
+            at_corner = paid[:rounds] + richer_voters[:rounds] * balances[:rounds] - balances[:rounds] / rho
             reached = at_corner >= -self._near(paid[:rounds])
-            ends = paid[:rounds] / (1 - rest[:rounds] * rho)
-        corner = has.shape[1] - 1 - np.argmax(reached[:, ::-1], axis=1)
+            ends = paid[:rounds] / (1 - richer_voters[:rounds] * rho)
+        corner = balances.shape[1] - 1 - np.argmax(reached[:, ::-1], axis=1)
         line = np.arange(rounds)
-        found = ends[line, corner]
-        found = np.where((found < 0) | ~np.isfinite(found) | (found > tops[:rounds]), tops[:rounds], found)
-        tops[:rounds] = np.where(reached.any(axis=1) & (self._rhos[:rounds] > 0), found, 0.0)
-        result: NDArray[Any] = tops * (1 + NEAR)
+        costs = ends[line, corner]
+        costs = np.where(
+            (costs < 0) | ~np.isfinite(costs) | (costs > max_costs[:rounds]), max_costs[:rounds], costs
+        )
+        max_costs[:rounds] = np.where(reached.any(axis=1) & (self._rhos[:rounds] > 0), costs, 0.0)
+        result: NDArray[Any] = max_costs * (1 + NEAR)
         return result
 
     def most_cost(self, project: Project) -> NDArray[Any]:
@@ -116,59 +118,70 @@ class SharesWhatIf:
 
         They come from voters who did not name it. None if even all of them would not do.
         """
-        money, cost = self._money, project.cost
-        rows = money.who.of[project.id]
-        weights, free = money.who.weights[rows], money.who.free(project.id)
-        everybody = int(money.who.weights[free].sum())
-        least = self._fewest(project, rows, weights, free)
-        best, moment = everybody + 1, -1
-        for t in np.argsort(least, kind="stable").tolist():
-            if least[t] >= best:
+        voter_balances, cost = self._money, project.cost
+        rows = voter_balances.who.of[project.id]
+        weights, non_supporters = voter_balances.who.weights[rows], voter_balances.who.free(project.id)
+        available_voters = int(voter_balances.who.weights[non_supporters].sum())
+        lower_bounds = self._fewest(project, rows, weights, non_supporters)
+        best, moment = available_voters + 1, -1
+        for t in np.argsort(lower_bounds, kind="stable").tolist():
+            if lower_bounds[t] >= best:
                 break
-            richest = self.falling[t][free[self.falling[t]]]
-            most = self._most_paid(t, cost)
-            own, own_full = money.pool(t, rows, weights, most)
+            richest = self.falling[t][non_supporters[self.falling[t]]]
+            max_payment = self._most_paid(t, cost)
+            own_total, own_full = voter_balances.pool(t, rows, weights, max_payment)
 
-            def fails(voters: int, t: int = t, richest: Rows = richest, most: Fraction | None = most) -> bool:
+            def is_unbought(
+                voters: int, t: int = t, richest: Rows = richest, max_payment: Fraction | None = max_payment
+            ) -> bool:
                 """Return whether the project still loses purchase `t` with this many of the richest other voters
                 added.
                 """
-                taken, times = money.richest(t, richest, voters)
-                total, full = money.pool(t, taken, times, most)
-                return not self._wins(t, project, cost, voters, own + total, own_full or full)  # noqa: B023
+                added_rows, times = voter_balances.richest(t, richest, voters)
+                total, full = voter_balances.pool(t, added_rows, times, max_payment)
+                return not self._wins(t, project, cost, voters, own_total + total, own_full or full)  # noqa: B023
 
-            fewer = _first(fails, max(1, int(least[t])), best)
-            if fewer < best:
-                best, moment = fewer, t
-        return More(best, moment) if best <= everybody else None
+            needed = _first(is_unbought, max(1, int(lower_bounds[t])), best)
+            if needed < best:
+                best, moment = needed, t
+        return More(best, moment) if best <= available_voters else None
 
     def least_more(self, project: Project) -> NDArray[Any]:
         """Return, for each moment (purchase step), a lower bound on the extra supporters needed to buy the project."""
-        who = self._money.who
-        rows = who.of[project.id]
-        return self._fewest(project, rows, who.weights[rows], who.free(project.id))
+        supporters = self._money.who
+        rows = supporters.of[project.id]
+        return self._fewest(project, rows, supporters.weights[rows], supporters.free(project.id))
 
-    def _fewest(self, project: Project, rows: Rows, weights: Rows, free: NDArray[np.bool_]) -> NDArray[Any]:
+    def _fewest(
+        self, project: Project, rows: Rows, weights: Rows, non_supporters: NDArray[np.bool_]
+    ) -> NDArray[Any]:
         """Return, for each Equal Shares purchase step, a lower bound on the extra supporters the project needs from
-        the `free` ballots (those not naming it); inf if there are too few.
+        the `non_supporters` ballots (those not naming it); inf if there are too few.
         """
-        money, last, cost = self._money, self._moments(project), float(project.cost)
-        most = np.full((last, 1), np.inf)
-        most[: len(self._rhos), 0] = self._rhos[:last] * cost
-        lacking = cost - np.minimum(money.has[:last, rows], most) @ weights
-        lacking -= NEAR * (cost + float(money.start))
-        if not free.any():
-            return np.where(lacking <= 0, 0, np.inf)
-        order, has = self._falling
-        gives, times = np.minimum(has[:last], most), money.who.weights[order[:last]] * free[order[:last]]
-        reach, voters = np.cumsum(gives * times, axis=1), np.cumsum(times, axis=1)
-        at, moments = (reach < lacking[:, None]).sum(axis=1), np.arange(last)
-        there, before = np.minimum(at, len(free) - 1), np.maximum(at - 1, 0)
-        given, richer = (np.where(at > 0, one[moments, before], 0) for one in (reach, voters))
+        voter_balances, step_count, cost = self._money, self._moments(project), float(project.cost)
+        max_payment = np.full((step_count, 1), np.inf)
+        max_payment[: len(self._rhos), 0] = self._rhos[:step_count] * cost
+        shortfall = cost - np.minimum(voter_balances.has[:step_count, rows], max_payment) @ weights
+        shortfall -= NEAR * (cost + float(voter_balances.start))
+        if not non_supporters.any():
+            return np.where(shortfall <= 0, 0, np.inf)
+        order, balances = self._falling
+        payments, times = (
+            np.minimum(balances[:step_count], max_payment),
+            voter_balances.who.weights[order[:step_count]] * non_supporters[order[:step_count]],
+        )
+        raised, voters = np.cumsum(payments * times, axis=1), np.cumsum(times, axis=1)
+        index, moments = (raised < shortfall[:, None]).sum(axis=1), np.arange(step_count)
+        clamped_index, previous_index = np.minimum(index, len(non_supporters) - 1), np.maximum(index - 1, 0)
+        raised_before, voters_before = (
+            np.where(index > 0, cumulative[moments, previous_index], 0) for cumulative in (raised, voters)
+        )
         with np.errstate(divide="ignore", invalid="ignore"):
-            rest = np.ceil((lacking - given) / gives[moments, there] - NEAR)
-        least = np.where(at < len(free), richer + np.maximum(rest, 0), np.inf)
-        return np.where(lacking <= 0, 0, least)
+            further_voters = np.ceil((shortfall - raised_before) / payments[moments, clamped_index] - NEAR)
+        lower_bounds = np.where(
+            index < len(non_supporters), voters_before + np.maximum(further_voters, 0), np.inf
+        )
+        return np.where(shortfall <= 0, 0, lower_bounds)
 
     @property
     def falling(self) -> Rows:
@@ -189,9 +202,9 @@ class SharesWhatIf:
         There is one before each purchase and one after the last, ending when another project of its exclusive group
         is bought.
         """
-        mine = set(self._groups.get(project.id, ()))
+        own_groups = set(self._groups.get(project.id, ()))
         for t, purchase in enumerate(self._purchases):
-            if mine.intersection(self._groups.get(purchase.project, ())):
+            if own_groups.intersection(self._groups.get(purchase.project, ())):
                 return t + 1
         return len(self._purchases) + 1
 
@@ -201,8 +214,10 @@ class SharesWhatIf:
         """
         return self._purchases[t].rho * cost if t < len(self._purchases) else None
 
-    def _wins(self, t: int, project: Project, cost: Number, more: int, total: Fraction, full: bool) -> bool:
-        """Return whether Equal Shares would buy the project instead of purchase `t`, given `cost` and `more` extra
+    def _wins(
+        self, t: int, project: Project, cost: Number, extra_votes: int, total: Fraction, full: bool
+    ) -> bool:
+        """Return whether Equal Shares would buy the project instead of purchase `t`, given `cost` and `extra_votes` extra
         votes.
 
         `total` is what its supporters can pay at that purchase's price per unit of cost; `full` is whether any of
@@ -212,17 +227,17 @@ class SharesWhatIf:
             return total >= cost
         if not full:  # No supporter reaches that price and their balances suffice, so its ρ is lower.
             return True
-        return self._comes_first(project, cost, more, self._projects[self._purchases[t].project])
+        return self._comes_first(project, cost, extra_votes, self._projects[self._purchases[t].project])
 
-    def _comes_first(self, project: Project, cost: Number, more: int, rival: Project) -> bool:
-        """Return whether the tie-breaking rule puts `project`, at `cost` and with `more` extra votes, before
+    def _comes_first(self, project: Project, cost: Number, extra_votes: int, rival: Project) -> bool:
+        """Return whether the tie-breaking rule puts `project`, at `cost` and with `extra_votes` extra votes, before
         `rival`.
         """
-        standing, ties = self._standing, self._standing.ties
-        votes = standing.votes[project.id] + more
-        mine = ties.key(project, cost, votes, standing.places[project.id], supposed=True)
-        theirs = ties.key(rival, rival.cost, standing.votes[rival.id], standing.places[rival.id])
-        return mine < theirs
+        scored, ties = self._standing, self._standing.ties
+        votes = scored.votes[project.id] + extra_votes
+        own_key = ties.key(project, cost, votes, scored.places[project.id], supposed=True)
+        rival_key = ties.key(rival, rival.cost, scored.votes[rival.id], scored.places[rival.id])
+        return own_key < rival_key
 
     def _near(self, amount: NDArray[Any]) -> NDArray[Any]:
         """Return the floating-point tolerance for comparing these amounts."""
@@ -230,36 +245,36 @@ class SharesWhatIf:
         return result
 
 
-def _last(holds: Callable[[int], bool], known: int, unlikely: int) -> int:
-    """Return the largest integer above `known` that satisfies the monotone `holds`, or `known` if there is none.
+def _last(predicate: Callable[[int], bool], known_true: int, upper_guess: int) -> int:
+    """Return the largest integer above `known_true` that satisfies the monotone `predicate`, or `known_true` if there is none.
 
-    `unlikely` is an estimated upper bound from which the search starts.
+    `upper_guess` is an estimated upper bound from which the search starts.
     """
-    if not holds(known + 1):
-        return known
-    low, high, back = known + 1, max(unlikely, known + 2), 1
-    while holds(high):
+    if not predicate(known_true + 1):
+        return known_true
+    low, high, stride = known_true + 1, max(upper_guess, known_true + 2), 1
+    while predicate(high):
         low, high = high, high * 2
-    while high - back > low and not holds(high - back):
-        back *= 2
-    low, high = max(low, high - back), high - back // 2
+    while high - stride > low and not predicate(high - stride):
+        stride *= 2
+    low, high = max(low, high - stride), high - stride // 2
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (middle, high) if holds(middle) else (low, middle)
+        low, high = (middle, high) if predicate(middle) else (low, middle)
     return low
 
 
-def _first(fails: Callable[[int], bool], low: int, end: int) -> int:
-    """Return the smallest integer from `low` for which the monotone `fails` is false, or `end` if there is none
+def _first(predicate: Callable[[int], bool], low: int, end: int) -> int:
+    """Return the smallest integer from `low` for which the monotone `predicate` is false, or `end` if there is none
     below it.
     """
-    if low >= end or not fails(low):
+    if low >= end or not predicate(low):
         return min(low, end)
-    on = 1
-    while low + on < end and fails(low + on):
-        low, on = low + on, on * 2
-    high = min(low + on, end)
+    stride = 1
+    while low + stride < end and predicate(low + stride):
+        low, stride = low + stride, stride * 2
+    high = min(low + stride, end)
     while high - low > 1:
         middle = (low + high) // 2
-        low, high = (middle, high) if fails(middle) else (low, middle)
+        low, high = (middle, high) if predicate(middle) else (low, middle)
     return high

@@ -34,11 +34,11 @@ def _greedy(counted: Count, *_: object) -> dict[str, Explanation]:
     return explain_greedy(counted)
 
 
-def _shares(counted: Count, *told: Any) -> dict[str, Explanation]:
+def _shares(counted: Count, *args: Any) -> dict[str, Explanation]:
     """Explain an Equal Shares count. The import is deferred so that greedy explanations do not load numpy."""
     from micro_projects.voting.counting.why.shares import explain_shares
 
-    return explain_shares(counted, *told)
+    return explain_shares(counted, *args)
 
 
 EXPLAINERS: Mapping[str, Callable[..., dict[str, Explanation]]] = MappingProxyType(

@@ -103,9 +103,9 @@ class Levels:
         """
         self._backing, self._who, self._winners, self._raises = backing, who, winners, raises
         self._standing = backing.standing
-        self._open = [p for p in self._standing.data.projects if not p.withdrawn]
+        self._open = [project for project in self._standing.data.projects if not project.withdrawn]
         self._all = Kept(
-            replace(known, shared=True) for known in self._starts(self._standing).levels(0, raises)
+            replace(level, shared=True) for level in self._starts(self._standing).levels(0, raises)
         )
         self._others: dict[str, Kept] = {}
         self._ended: dict[str, int] = {}
@@ -116,33 +116,33 @@ class Levels:
 
         Returns the number of raises, the projects bought and the next step's over-budget purchases.
         """
-        found = self._count(Starts(method), project, more)
-        self._ended[project.id] = found.raises
-        return found
+        stop = self._count(Starts(method), project, more)
+        self._ended[project.id] = stop.raises
+        return stop
 
-    def _count(self, starts: Starts, project: Project, more: int) -> Ended:
+    def _count(self, runner: Starts, project: Project, extra_voters: int) -> Ended:
         """Return the final step and purchases of an Equal Shares recount with a rising per-voter budget (Add1),
         evaluating in batches only the steps at which the changed project may be bought.
         """
-        levels, waiting, last = self._without(project), list[int](), 0
+        levels, pending_steps, last = self._without(project), list[int](), 0
         # It often stops where this project's previous recount did.
-        likely = self._ended.get(project.id, self._raises) + 1
-        without = Without(self._standing.places[project.id], levels.buys)
-        for known in levels:
-            may, last = self._may_buy(known, project, more), known.first + len(known.buys) - 1
-            bought = known.buys[0].projects
-            ends = not may and known.first > 0 and not starts.within(bought)
-            if may:
-                waiting += range(known.first, last + 1)
-            if waiting and (ends or len(waiting) >= MANY or last >= likely):
-                if found := starts.among(waiting, without):
-                    return found
-                waiting, likely = [], last + FEW if last >= likely else likely
-            if ends:
-                return Ended(known.first - 1, starts.at(known.first - 1, without), bought)
-            if not waiting and len(known.buys) == LONG and (far := starts.leap(last, without)):
-                return starts.climbed(far)
-        return starts.among(waiting, without) or starts.climbed(last)
+        likely_stop = self._ended.get(project.id, self._raises) + 1
+        baseline = Without(self._standing.places[project.id], levels.buys)
+        for level in levels:
+            may_buy, last = self._may_buy(level, project, extra_voters), level.first + len(level.buys) - 1
+            bought = level.buys[0].projects
+            overspends = not may_buy and level.first > 0 and not runner.within(bought)
+            if may_buy:
+                pending_steps += range(level.first, last + 1)
+            if pending_steps and (overspends or len(pending_steps) >= MANY or last >= likely_stop):
+                if stop := runner.among(pending_steps, baseline):
+                    return stop
+                pending_steps, likely_stop = [], last + FEW if last >= likely_stop else likely_stop
+            if overspends:
+                return Ended(level.first - 1, runner.at(level.first - 1, baseline), bought)
+            if not pending_steps and len(level.buys) == LONG and (far_step := runner.leap(last, baseline)):
+                return runner.climbed(far_step)
+        return runner.among(pending_steps, baseline) or runner.climbed(last)
 
     def _without(self, project: Project) -> Kept:
         """Return the cached Equal Shares purchases, by range of per-voter budgets, for the round without `project`."""
@@ -154,66 +154,72 @@ class Levels:
         """Yield the ranges of per-voter budgets with the same Equal Shares purchases for the round without
         `project`: the original ones until it is first bought, then recomputed ones.
         """
-        place = self._standing.places[project.id]
-        for known in self._all:
-            if place in known.buys[0].projects:
+        index = self._standing.places[project.id]
+        for level in self._all:
+            if index in level.buys[0].projects:
                 # Use the original cost: another one may change the round's unit.
-                own = self._standing.data.projects[place]
-                gone = replace(own, withdrawn=True)
-                starts = self._starts(changed(self._standing, project, gone))
-                yield from starts.levels(known.first, self._raises, partial(self._before, place))
+                original = self._standing.data.projects[index]
+                withdrawn = replace(original, withdrawn=True)
+                runner = self._starts(changed(self._standing, project, withdrawn))
+                yield from runner.levels(level.first, self._raises, partial(self._before, index))
                 return
-            yield known
+            yield level
 
-    def _before(self, place: int, raises: int) -> Buys:
-        """Return what Equal Shares bought before project `place` after `raises` increases of the per-voter budget;
+    def _before(self, index: int, raises: int) -> Buys:
+        """Return what Equal Shares bought before project `index` after `raises` increases of the per-voter budget;
         the round without that project starts with the same purchases.
         """
         buys = self._all.at(raises) or Buys()
-        return buys.first(buys.projects.index(place)) if place in buys.projects else buys
+        return buys.first(buys.projects.index(index)) if index in buys.projects else buys
 
-    def _starts(self, standing: ScoredRound) -> Starts:
+    def _starts(self, scored: ScoredRound) -> Starts:
         """Build the helper that runs Equal Shares on a modified round at chosen steps of a rising per-voter budget
         (Add1).
         """
-        return Starts(Method(standing, self._backing.shares(standing), rising=True, completed=False))
+        return Starts(Method(scored, self._backing.shares(scored), rising=True, completed=False))
 
-    def _may_buy(self, known: Known, project: Project, more: int) -> bool:
-        """Return False if Equal Shares certainly does not buy the project, at its cost or with `more` extra
-        supporters, at any per-voter budget in the range `known`.
+    def _may_buy(self, level: Known, project: Project, extra_voters: int) -> bool:
+        """Return False if Equal Shares certainly does not buy the project, at its cost or with `extra_voters` extra
+        supporters, at any per-voter budget in the range `level`.
         """
-        if (project.id, more > 0) not in known.reach:
-            self._reach(known, project, more > 0)
-        reach = known.reach[project.id, more > 0]
-        return more >= reach if more else float(project.cost) <= reach
+        if (project.id, extra_voters > 0) not in level.reach:
+            self._reach(level, project, extra_voters > 0)
+        bound = level.reach[project.id, extra_voters > 0]
+        return extra_voters >= bound if extra_voters else float(project.cost) <= bound
 
-    def _reach(self, known: Known, project: Project, more: bool) -> None:
-        """Cache in `known`, a range of Equal Shares per-voter budgets, the highest cost at which the project could
-        be bought there or, with `more`, the fewest extra supporters it needs.
+    def _reach(self, level: Known, project: Project, by_voters: bool) -> None:
+        """Cache in `level`, a range of Equal Shares per-voter budgets, the highest cost at which the project could
+        be bought there or, with `by_voters`, the fewest extra supporters it needs.
 
         Uses prices from the range's lowest budget and balances from its highest, so the bound holds throughout.
         """
-        data, places, poorest, richest = (
+        data, indexes, poorest, richest = (
             self._standing.data,
             self._standing.places,
-            known.buys[0],
-            known.buys[-1],
+            level.buys[0],
+            level.buys[-1],
         )
         purchases = []
-        for t, place in enumerate(richest.projects):
-            one, most = data.projects[place], (poorest.prices[t] + poorest.errors[t]) * (1 + NEAR)
-            rho, price = most / one.cost if one.cost else 0, max(richest.prices[t] - richest.errors[t], 0)
-            purchases.append(Purchase(one.id, one.cost, Fraction(rho), Fraction(price), 0, 0))
-        asked = SharesWhatIf(self._standing, Most(self._who, known.richest, purchases), tuple(purchases))
+        for t, index in enumerate(richest.projects):
+            candidate, max_price = data.projects[index], (poorest.prices[t] + poorest.errors[t]) * (1 + NEAR)
+            rho, price = (
+                max_price / candidate.cost if candidate.cost else 0,
+                max(richest.prices[t] - richest.errors[t], 0),
+            )
+            purchases.append(Purchase(candidate.id, candidate.cost, Fraction(rho), Fraction(price), 0, 0))
+        what_if = SharesWhatIf(self._standing, Most(self._who, level.richest, purchases), tuple(purchases))
         others = [
-            p
-            for p in self._open
-            if known.shared and places[p.id] not in richest.projects and p.id != project.id
+            other
+            for other in self._open
+            if level.shared and indexes[other.id] not in richest.projects and other.id != project.id
         ]
-        for one in (project, *(p for p in others if not (more and p.id in self._winners))):
-            own = data.projects[places[one.id]]
-            known.reach[one.id, more] = float(
-                asked.least_more(own).min() if more else asked.most_cost(own).max()
+        for candidate in (
+            project,
+            *(other for other in others if not (by_voters and other.id in self._winners)),
+        ):
+            original = data.projects[indexes[candidate.id]]
+            level.reach[candidate.id, by_voters] = float(
+                what_if.least_more(original).min() if by_voters else what_if.most_cost(original).max()
             )
 
 
@@ -242,60 +248,62 @@ class Starts:
         """Return the Equal Shares per-voter budget after each of these numbers of increments, as floats rounded
         once.
         """
-        common = lcm(*(amount.denominator for amount in self._starts))
-        first, step = (int(amount * common) for amount in self._starts)
-        return [(first + n * step) / common for n in raises]
+        denominator = lcm(*(amount.denominator for amount in self._starts))
+        first, step = (int(amount * denominator) for amount in self._starts)
+        return [(first + raise_count * step) / denominator for raise_count in raises]
 
     def _bought(
-        self, raises: Sequence[int], without: Without | None = None, begun: Sequence[Buys] = ()
+        self, raises: Sequence[int], baseline: Without | None = None, begun: Sequence[Buys] = ()
     ) -> Iterator[Buys]:
         """Yield and cache the Equal Shares purchases after each number of per-voter budget increments in `raises`,
         using floats where they suffice.
 
-        With `without`, the purchases of the round lacking the changed project, runs go only as far as needed to
+        With `baseline`, the purchases of the round lacking the changed project, runs go only as far as needed to
         find where the count stops.
         """
-        found: Sequence[Buys | None] = [None] * len(raises)
+        results: Sequence[Buys | None] = [None] * len(raises)
         if raises and self._lanes:
             starts = self._rounded(raises)
-            if without:
-                begun = self._lanes.before(without.place, starts, [without.buys[n] for n in raises])
-            found = self._lanes.bought(starts, begun, self._budget if without else None)
-        for n, bought in zip(raises, found, strict=True):
-            self._known[n] = bought or self._exactly(n)
-            yield self._known[n]
+            if baseline:
+                begun = self._lanes.before(
+                    baseline.place, starts, [baseline.buys[raise_count] for raise_count in raises]
+                )
+            results = self._lanes.bought(starts, begun, self._budget if baseline else None)
+        for raise_count, bought in zip(raises, results, strict=True):
+            self._known[raise_count] = bought or self._exactly(raise_count)
+            yield self._known[raise_count]
 
     def _exactly(self, raises: int) -> Buys:
         """Return the Equal Shares purchases after `raises` increments of the per-voter budget from an exact run,
         for cases that floats cannot decide.
         """
-        course = self._run(self._start(raises))
-        assert course is not None
-        prices = [float(one.price * self._shares.electorate.unit) for one in course.bought]
-        return Buys(tuple(course.projects), bool(course.short), prices, [0.0] * len(prices))
+        run = self._run(self._start(raises))
+        assert run is not None
+        prices = [float(item.price * self._shares.electorate.unit) for item in run.bought]
+        return Buys(tuple(run.projects), bool(run.short), prices, [0.0] * len(prices))
 
-    def _found(self, raises: int, without: Without) -> Buys:
+    def _found(self, raises: int, baseline: Without) -> Buys:
         """Return the cached Equal Shares purchases after `raises` increments of the per-voter budget or, if that
-        step was skipped, those of the round `without` the changed project.
+        step was skipped, those of the round `baseline` the changed project.
         """
-        return self._known.get(raises) or without.buys[raises]
+        return self._known.get(raises) or baseline.buys[raises]
 
     def at(self, raises: int, without: Without) -> Sequence[int]:
         """Return the indexes of all projects that Equal Shares buys after `raises` increments of the per-voter
         budget, completing a partial run if needed.
         """
-        found = self._found(raises, without)
-        return (found if found.whole else self._exactly(raises)).projects
+        purchases = self._found(raises, without)
+        return (purchases if purchases.whole else self._exactly(raises)).projects
 
     def among(self, raises: Sequence[int], without: Without) -> Ended | None:
         """Return the final step and purchases if raising the Equal Shares per-voter budget (Add1) stops at one of
         the steps `raises`, else None. It must not have stopped earlier.
         """
-        for n, bought in zip(raises, self._bought(raises, without), strict=True):
-            if n and not self.within(bought.projects):
-                return Ended(n - 1, self.at(n - 1, without), bought.projects)
+        for raise_count, bought in zip(raises, self._bought(raises, without), strict=True):
+            if raise_count and not self.within(bought.projects):
+                return Ended(raise_count - 1, self.at(raise_count - 1, without), bought.projects)
             if not bought.short:
-                return Ended(n, bought.projects)
+                return Ended(raise_count, bought.projects)
         return None
 
     def levels(
@@ -308,8 +316,10 @@ class Starts:
         """
         while True:
             raises = range(since, since + min(MANY, abs(likely - since) + FEW))
-            for buys, same in groupby(self._bought(raises, begun=[begun(n) for n in raises])):
-                while level := list(islice(same, LONG if buys.short else 1)):
+            for buys, group in groupby(
+                self._bought(raises, begun=[begun(raise_count) for raise_count in raises])
+            ):
+                while level := list(islice(group, LONG if buys.short else 1)):
                     richest = self._start(since + len(level) - 1) * self._shares.electorate.unit
                     yield Known(since, richest, level)
                     if not buys.short:
@@ -325,27 +335,33 @@ class Starts:
         """
         electorate, votes, (first, step) = self._shares.electorate, self._shares.votes, self._starts
         bought, groups = set(self._found(raises, without).projects), electorate.groups
-        taken = {group for p in bought for group in groups.get(p, ())}
-        short = [
-            p for p in electorate.open if p not in bought and votes(p) and taken.isdisjoint(groups.get(p, ()))
+        taken_groups = {group for project in bought for group in groups.get(project, ())}
+        unaffordable = [
+            project
+            for project in electorate.open
+            if project not in bought and votes(project) and taken_groups.isdisjoint(groups.get(project, ()))
         ]
-        far = (min((electorate.costs[p] // votes(p) for p in short), default=0) - first) // step - 1
-        if far - raises < FAR * max(1, len(short)):
+        far_step = (
+            min((electorate.costs[project] // votes(project) for project in unaffordable), default=0) - first
+        ) // step - 1
+        if far_step - raises < FAR * max(1, len(unaffordable)):
             return None
-        return far if self._run(self._start(far), self._run(self._start(raises)), prove=True) else None
+        return (
+            far_step if self._run(self._start(far_step), self._run(self._start(raises)), prove=True) else None
+        )
 
     def climbed(self, since: int) -> Ended:
         """Raise the Equal Shares per-voter budget with exact runs from increment `since`, and return the final step
         and its purchases. The count must not have stopped earlier.
         """
-        ended: Ended | None = None
+        stop: Ended | None = None
         for level in climb(self._run, *self._starts, since):
             if level.first and not self.within(level.course.projects):
-                before = ended.bought if ended else self._exactly(level.first - 1).projects
-                return Ended(level.first - 1, before, level.course.projects)
-            ended = Ended(level.last, level.course.projects)
-        assert ended is not None
-        return ended
+                previous_purchases = stop.bought if stop else self._exactly(level.first - 1).projects
+                return Ended(level.first - 1, previous_purchases, level.course.projects)
+            stop = Ended(level.last, level.course.projects)
+        assert stop is not None
+        return stop
 
 
 class Kept:
@@ -361,10 +377,10 @@ class Kept:
         """Yield the ranges of per-voter budgets with the same Equal Shares purchases, computing and caching them as
         needed.
         """
-        for at in count():
-            if at == len(self._found) and not self._find():
+        for index in count():
+            if index == len(self._found) and not self._find():
                 return
-            yield self._found[at]
+            yield self._found[index]
 
     def at(self, raises: int) -> Buys | None:
         """Return the Equal Shares purchases after `raises` increments of the per-voter budget, computing them if
@@ -379,10 +395,10 @@ class Kept:
         """Fetch and cache the next range of per-voter budgets with the same Equal Shares purchases; return False if
         there is none.
         """
-        if known := next(self._levels, None):
-            self._found.append(known)
-            self.buys += known.buys
-        return known is not None
+        if level := next(self._levels, None):
+            self._found.append(level)
+            self.buys += level.buys
+        return level is not None
 
 
 def changed(old: ScoredRound, project: Project, instead: Project) -> ScoredRound:

@@ -47,7 +47,7 @@ class Reach:
         self.cast = data.cast
         self.missing, self.surplus = missing, min(surplus, self.cast)
         self.scores = scores(data)
-        self.places = {project.id: place for place, project in enumerate(data.projects)}
+        self.places = {project.id: index for index, project in enumerate(data.projects)}
         self.choosable = [project for project in data.projects if self._choosable(project)]
         self._may = {project.id for project in self.choosable}
         self._looks = CLOSE_LOOKS // max(1, len(data.ballots))
@@ -66,7 +66,7 @@ class Reach:
     @cached_property
     def _most_given(self) -> Number:
         """The highest score that any one counted ballot gives a single project."""
-        return max((max(one.values(), default=0) for one, _, _ in self.given), default=0)
+        return max((max(ballot_scores.values(), default=0) for ballot_scores, _, _ in self.given), default=0)
 
     def one_gives(self, project: str) -> Number:
         """Return the highest score that one missing ballot could give to the project."""
@@ -85,28 +85,36 @@ class Reach:
             if self._looks <= 0:
                 return False
             self._looks -= 1
-            gap -= sum(self.largest(lambda one: one.get(first.id, 0) - one.get(second.id, 0)))
+            gap -= sum(
+                self.largest(
+                    lambda ballot_scores: ballot_scores.get(first.id, 0) - ballot_scores.get(second.id, 0)
+                )
+            )
         return gap > 0 or (gap == 0 and self._ahead_when_equal(first, second))
 
     def _ahead_when_equal(self, first: Project, second: Project) -> bool:
         """Return whether `first` is certain to win a tie on score against `second` under the tie-breaking rule."""
-        lot = self.ties.lot
+        draw_ranks = self.ties.lot
         if self.ties.rule == "file":
             return self.places[first.id] < self.places[second.id]
         if self.ties.rule == "id":
             return first.id < second.id
         if first.cost != second.cost or self.ties.rule == "cost":
             return first.cost < second.cost
-        return first.id in lot and second.id in lot and lot[first.id] < lot[second.id]
+        return (
+            first.id in draw_ranks
+            and second.id in draw_ranks
+            and draw_ranks[first.id] < draw_ranks[second.id]
+        )
 
     def largest(self, worth_of: Callable[[Mapping[str, Number]], Number]) -> Iterator[Number]:
         """Yield the largest positive values of `worth_of` over the counted ballots, at most `surplus` of them."""
-        left = self.surplus
-        values = ((worth_of(one), times) for one, times, _ in self.given)
+        remaining = self.surplus
+        values = ((worth_of(ballot_scores), times) for ballot_scores, times, _ in self.given)
         for value, times in sorted((pair for pair in values if pair[0] > 0), reverse=True):
-            for _ in range(min(times, left)):
+            for _ in range(min(times, remaining)):
                 yield value
-            left -= min(times, left)
+            remaining -= min(times, remaining)
 
     def status(self, project: Project) -> Status:
         """Return "in" if the project certainly meets the score threshold, "out" if it certainly misses it, else
@@ -118,8 +126,8 @@ class Reach:
         if self._at_least(project.id, score, cast):
             return "in"
         for added in range(self.missing + 1):
-            least = self.least(cast + added - self.surplus)
-            if least is None or score + added * self.one_gives(project.id) >= least:
+            min_score = self.least(cast + added - self.surplus)
+            if min_score is None or score + added * self.one_gives(project.id) >= min_score:
                 return "either"
         return "out"
 
@@ -127,18 +135,18 @@ class Reach:
         """Return whether the project meets the threshold even if no missing ballot supports it and its best ones
         are removed.
         """
-        gone = [0, *self.largest(lambda one: one.get(project, 0))]
+        losses = [0, *self.largest(lambda ballot_scores: ballot_scores.get(project, 0))]
         for removed in range(self.surplus + 1):
-            score -= gone[removed] if removed < len(gone) else 0
-            least = self.least(cast + self.missing - removed)
-            if least is not None and score < least:
+            score -= losses[removed] if removed < len(losses) else 0
+            min_score = self.least(cast + self.missing - removed)
+            if min_score is not None and score < min_score:
                 return False
         return True
 
 
 def worth(data: RoundData, ballot: Ballot) -> Mapping[str, Number]:
     """Return the score that one ballot gives to each project it names."""
-    found: dict[str, Number] = {}
+    totals: dict[str, Number] = {}
     for project, points in zip(ballot.projects, points_given(data, ballot), strict=True):
-        found[project] = found.get(project, 0) + points
-    return found
+        totals[project] = totals.get(project, 0) + points
+    return totals

@@ -33,36 +33,38 @@ def explain_shares(
     """
     trace = counted.allocation.trace
     assert trace is not None
-    who = Supporters(counted.data)
-    asked = SharesCount(counted, trace, who, Money(who, trace.start, trace.purchases), between)
-    told = _Told(counted, trace, asked, flows(counted))
-    found: dict[str, Explanation] = {}
-    for place, turn in enumerate(counted.allocation.turns, start=1):
-        report(place - 1, len(counted.allocation.turns))
-        project = told.projects[turn.project]
-        plain = _with_turn(outset(counted, project, turn, place), turn)
-        if turn.outcome == "withdrawn":
-            found[project.id] = replace(plain, shares=told.shares(project, turn))
+    supporters = Supporters(counted.data)
+    recounter = SharesCount(
+        counted, trace, supporters, Money(supporters, trace.start, trace.purchases), between
+    )
+    explainer = _Told(counted, trace, recounter, flows(counted))
+    explanations: dict[str, Explanation] = {}
+    for rank, step in enumerate(counted.allocation.turns, start=1):
+        report(rank - 1, len(counted.allocation.turns))
+        project = explainer.projects[step.project]
+        explanation = _with_turn(outset(counted, project, step, rank), step)
+        if step.outcome == "withdrawn":
+            explanations[project.id] = replace(explanation, shares=explainer.shares(project, step))
             continue
         tied = [tie.order for tie in counted.ties if project.id in tie.order]
-        more, highest = counterfactuals(asked, project, turn.funded)
-        found[project.id] = replace(
-            plain,
-            tied_with=tuple(dict.fromkeys(p for order in tied for p in order if p != project.id)),
-            more_votes=more,
+        extra_votes, highest_cost = counterfactuals(recounter, project, step.funded)
+        explanations[project.id] = replace(
+            explanation,
+            tied_with=tuple(dict.fromkeys(other for order in tied for other in order if other != project.id)),
+            more_votes=extra_votes,
             more_of="best",
-            highest_cost=highest,
+            highest_cost=highest_cost,
             searched=trace.step is not None,
-            shares=told.shares(project, turn),
+            shares=explainer.shares(project, step),
         )
-    return found
+    return explanations
 
 
-def _with_turn(plain: Explanation, turn: AllocationStep) -> Explanation:
+def _with_turn(explanation: Explanation, step: AllocationStep) -> Explanation:
     """Add the details of the project's allocation step, including any amount paid from the overshoot allowance."""
-    plain = with_turn(plain, turn)
-    over = plain.cost - turn.remaining if turn.outcome in OVER else None
-    return replace(plain, over_by=over)
+    explanation = with_turn(explanation, step)
+    overshoot = explanation.cost - step.remaining if step.outcome in OVER else None
+    return replace(explanation, over_by=overshoot)
 
 
 class _Told:
@@ -83,7 +85,7 @@ class _Told:
     def shares(self, project: Project, turn: AllocationStep) -> Shares:
         """Return the project's Equal Shares figures: bought, never affordable, outspent or excluded."""
         trace, flow = self.trace, self.flows[project.id]
-        plain = Shares(
+        figures = Shares(
             course="never",
             start=start_of(trace),
             supporters=flow.votes,
@@ -92,72 +94,78 @@ class _Told:
             rounds=len(trace.purchases),
         )
         if turn.outcome == "withdrawn":
-            return plain
+            return figures
         if project.id in self.rounds:
-            return self._bought(plain, self.rounds[project.id], self._own(project))
-        own, taken = self._own(project), self._taken(project)
-        plain = replace(plain, taken=None if taken is None else taken + 1)
-        if taken is not None and len(own) > taken:
-            return replace(plain, course="excluded", own=own)
+            return self._bought(figures, self.rounds[project.id], self._own(project))
+        effective_votes, taken_at = self._own(project), self._taken(project)
+        figures = replace(figures, taken=None if taken_at is None else taken_at + 1)
+        if taken_at is not None and len(effective_votes) > taken_at:
+            return replace(figures, course="excluded", own=effective_votes)
         if flow.start < project.cost or not flow.votes:
-            return replace(plain, own=())
-        return self._spent(plain, project, flow, len(own), own)
+            return replace(figures, own=())
+        return self._spent(figures, project, flow, len(effective_votes), effective_votes)
 
-    def _bought(self, plain: Shares, t: int, own: tuple[Number, ...]) -> Shares:
-        """Return the explanation `plain` completed with the figures of purchase `t`, in which the project was
+    def _bought(self, figures: Shares, t: int, effective_votes: tuple[Number, ...]) -> Shares:
+        """Return the explanation `figures` completed with the figures of purchase `t`, in which the project was
         bought.
         """
-        bought = self.trace.purchases[t]
-        votes = bought.effective_votes
+        purchase = self.trace.purchases[t]
+        votes = purchase.effective_votes
         return replace(
-            plain,
+            figures,
             course="bought",
             round=t + 1,
-            price=self._up(bought.price),
-            full=bought.full,
-            part=bought.part,
+            price=self._up(purchase.price),
+            full=purchase.full,
+            part=purchase.part,
             effective=None if votes is None else _hundredths(votes),
-            own=own,
+            own=effective_votes,
         )
 
-    def _spent(self, plain: Shares, project: Project, flow: Flow, t: int, own: tuple[Number, ...]) -> Shares:
+    def _spent(
+        self, figures: Shares, project: Project, flow: Flow, t: int, effective_votes: tuple[Number, ...]
+    ) -> Shares:
         """Add the figures for a project that became unaffordable after `t` purchases: what its supporters spent and
         had left.
 
         Raises RuntimeError if they do not add up to the starting budget.
         """
         rows = self.who.of[project.id]
-        left, _ = self.money.pool(t, rows, self.who.weights[rows], None)
-        paid = [(self.trace.purchases[r].project, flow.paid[r]) for r in range(t) if flow.paid[r]]
-        if flow.start != left + sum(amount for _, amount in paid):
+        remaining, _ = self.money.pool(t, rows, self.who.weights[rows], None)
+        paid = [
+            (self.trace.purchases[index].project, flow.paid[index]) for index in range(t) if flow.paid[index]
+        ]
+        if flow.start != remaining + sum(amount for _, amount in paid):
             raise RuntimeError(f"{project.id}: the money of its supporters does not add up")
-        printed = _printed([left, *(amount for _, amount in paid)], self.counted.data.step)
-        spent = tuple(Part(name, amount) for (name, _), amount in zip(paid, printed[1:], strict=True))
-        return replace(plain, course="spent", round=t, left=printed[0], spent=spent, own=own)
+        rounded = _printed([remaining, *(amount for _, amount in paid)], self.counted.data.step)
+        spent = tuple(Part(name, amount) for (name, _), amount in zip(paid, rounded[1:], strict=True))
+        return replace(figures, course="spent", round=t, left=rounded[0], spent=spent, own=effective_votes)
 
     def _own(self, project: Project) -> tuple[Number, ...]:
         """Return the project's effective votes before each purchase, until it is bought, excluded or unaffordable."""
         rows = self.who.of[project.id]
-        weights, found = self.who.weights[rows], []
+        weights, effective_votes = self.who.weights[rows], []
         for t in range(min(self._last(project) + 1, len(self.trace.purchases))):
             price = self.money.price(t, rows, weights, project.cost) if len(rows) else None
             if price is None:
                 break
-            found.append(_hundredths(project.cost / price) if price else 0)
-        return tuple(found)
+            effective_votes.append(_hundredths(project.cost / price) if price else 0)
+        return tuple(effective_votes)
 
     def _last(self, project: Project) -> int:
         """Return the index of the last purchase at which the project was still a candidate."""
-        taken = self._taken(project)
-        return len(self.trace.purchases) if taken is None else taken
+        taken_at = self._taken(project)
+        return len(self.trace.purchases) if taken_at is None else taken_at
 
     def _taken(self, project: Project) -> int | None:
         """Return the index of the purchase of the project, or of another in its exclusive group; None if there is
         none.
         """
-        mine = set(self.groups.get(project.id, ()))
+        own_groups = set(self.groups.get(project.id, ()))
         for t, purchase in enumerate(self.trace.purchases):
-            if purchase.project == project.id or mine.intersection(self.groups.get(purchase.project, ())):
+            if purchase.project == project.id or own_groups.intersection(
+                self.groups.get(purchase.project, ())
+            ):
                 return t
         return None
 
@@ -178,9 +186,9 @@ def _printed(amounts: Sequence[Fraction], step: Number) -> list[Number]:
     The first amount is never rounded up: it is the supporters' leftover balance, which must still read as too
     little.
     """
-    whole = [floor(amount / step) for amount in amounts]
-    lacking = floor(sum(amounts, Fraction(0)) / step) - sum(whole)
-    by_rest = sorted(range(1, len(amounts)), key=lambda i: (whole[i] - amounts[i] / step, i))
-    for i in by_rest[:lacking]:
-        whole[i] += 1
-    return [plain_number(Fraction(n * step)) for n in whole]
+    units = [floor(amount / step) for amount in amounts]
+    missing_units = floor(sum(amounts, Fraction(0)) / step) - sum(units)
+    by_remainder = sorted(range(1, len(amounts)), key=lambda i: (units[i] - amounts[i] / step, i))
+    for i in by_remainder[:missing_units]:
+        units[i] += 1
+    return [plain_number(Fraction(count * step)) for count in units]

@@ -51,66 +51,68 @@ WHY = {
 
 def rule_name(rule: Rule, form: str, voice: Voice) -> str:
     """Return a counting rule's display name, including its threshold if it has one."""
-    least = "" if rule.min_score is None else voice.figure(rule.min_score, form)
-    named = STOPS_AT_LEAST if rule.name == "greedy_no_skip" and least else NAMES[rule.name]
-    return voice.say(named if form == "approval" else IN_POINTS.get(named, named), least=least)
+    threshold = "" if rule.min_score is None else voice.figure(rule.min_score, form)
+    msgid = STOPS_AT_LEAST if rule.name == "greedy_no_skip" and threshold else NAMES[rule.name]
+    return voice.say(msgid if form == "approval" else IN_POINTS.get(msgid, msgid), least=threshold)
 
 
 def headline(outcomes: Sequence[Outcome], voice: Voice) -> str:
     """Return one or two sentences summarising how the rules' winners differ."""
-    some, every = sometimes(outcomes), always(outcomes)
+    sometimes_funded, always_funded = sometimes(outcomes), always(outcomes)
     rules = str(len(outcomes))
-    if not some:
+    if not sometimes_funded:
         return voice.say(SAME, rules=rules)
-    results = str(len({one.like for one in outcomes}))
-    said = voice.say(DIFFER, rules=rules, results=results, some=_some(some, voice))
-    return voice.text([said, voice.say(ALWAYS, count=str(len(every))) if every else voice.say(NEVER)])
+    results = str(len({outcome.like for outcome in outcomes}))
+    sentence = voice.say(DIFFER, rules=rules, results=results, some=_some(sometimes_funded, voice))
+    return voice.text(
+        [sentence, voice.say(ALWAYS, count=str(len(always_funded))) if always_funded else voice.say(NEVER)]
+    )
 
 
-def _some(projects: Sequence[str], voice: Voice) -> str:
+def _some(projects: Sequence[str], formatter: Voice) -> str:
     """Format a list of project names, shortening it to `SHOWN` names and a count if it is longer."""
     if len(projects) <= SHOWN:
-        return voice.list(projects)
-    return voice.say(MANY, some=voice.list(projects[:SHOWN]), count=str(len(projects)))
+        return formatter.list(projects)
+    return formatter.say(MANY, some=formatter.list(projects[:SHOWN]), count=str(len(projects)))
 
 
 def beside(outcomes: Sequence[Outcome], at: int, voice: Voice) -> str:
     """Return sentences on how the winners of the counting rule at index `at` differ from the first rule's, and why;
     empty for the first itself.
     """
-    one = outcomes[at]
+    outcome = outcomes[at]
     if at == 0:
         return ""
-    if one.like != at:
-        like = outcomes[one.like]
-        return voice.say(LIKE, rule=rule_name(like.rule, one.counted.data.form, voice))
-    found = difference(outcomes[0], one)
-    base = rule_name(outcomes[0].rule, one.counted.data.form, voice)
-    if not found.fewer:
-        return voice.say(MORE, base=base, more=_some(found.more, voice))
-    fewer = _some(found.fewer, voice)
-    if not found.more:
-        said = voice.say(FEWER, base=base, fewer=fewer)
+    if outcome.like != at:
+        same_outcome = outcomes[outcome.like]
+        return voice.say(LIKE, rule=rule_name(same_outcome.rule, outcome.counted.data.form, voice))
+    diff = difference(outcomes[0], outcome)
+    base = rule_name(outcomes[0].rule, outcome.counted.data.form, voice)
+    if not diff.fewer:
+        return voice.say(MORE, base=base, more=_some(diff.more, voice))
+    lost = _some(diff.fewer, voice)
+    if not diff.more:
+        sentence = voice.say(FEWER, base=base, fewer=lost)
     else:
-        said = voice.say(BOTH, base=base, more=_some(found.more, voice), fewer=fewer)
-    return voice.text([said, _why(one, found, voice)])
+        sentence = voice.say(BOTH, base=base, more=_some(diff.more, voice), fewer=lost)
+    return voice.text([sentence, _why(outcome, diff, voice)])
 
 
-def _why(one: Outcome, found: Difference, voice: Voice) -> str:
+def _why(outcome: Outcome, diff: Difference, formatter: Voice) -> str:
     """Return the sentence explaining why this rule does not fund the highest-scoring project that it loses."""
-    turn, form = found.turn, one.counted.data.form
-    assert turn is not None
-    cost = next(project.cost for project in one.counted.data.projects if project.id == turn.project)
-    case: str = turn.outcome
+    step, form = diff.turn, outcome.counted.data.form
+    assert step is not None
+    cost = next(project.cost for project in outcome.counted.data.projects if project.id == step.project)
+    case: str = step.outcome
     if case == "unaffordable":
-        case = "poor" if found.behind is not None and found.behind < cost else "spent"
-    return voice.say(
+        case = "poor" if diff.behind is not None and diff.behind < cost else "spent"
+    return formatter.say(
         WHY[case],
-        name=voice.name(turn.project),
-        cost=voice.money(cost),
-        remaining=voice.money(turn.remaining),
-        by=voice.name(turn.by),
-        score=voice.figure(one.counted.scores[turn.project], form),
-        needed="" if found.needed is None else voice.figure(found.needed, form),
-        behind="" if found.behind is None else voice.money(found.behind),
+        name=formatter.name(step.project),
+        cost=formatter.money(cost),
+        remaining=formatter.money(step.remaining),
+        by=formatter.name(step.by),
+        score=formatter.figure(outcome.counted.scores[step.project], form),
+        needed="" if diff.needed is None else formatter.figure(diff.needed, form),
+        behind="" if diff.behind is None else formatter.money(diff.behind),
     )

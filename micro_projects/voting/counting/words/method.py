@@ -81,28 +81,30 @@ def method(counted: Count) -> Method:
 
 def how(counted: Count | Method, voice: Voice, digest: str = "") -> str:
     """Return a paragraph describing the counting rule, tie-breaking, budget and, if given, the data's `digest`."""
-    by = method(counted) if isinstance(counted, Count) else counted
-    said = voice.say(
+    terms = method(counted) if isinstance(counted, Count) else counted
+    text = voice.say(
         HOW,
-        meaning="".join(voice.translate(words) for words in RULE[by.rule]),
-        tie_rule=voice.translate(TIE_RULE[by.tie_rule]),
-        budget=voice.money(by.budget),
-        ballots=grouped(by.ballots),
+        meaning="".join(voice.translate(msgid) for msgid in RULE[terms.rule]),
+        tie_rule=voice.translate(TIE_RULE[terms.tie_rule]),
+        budget=voice.money(terms.budget),
+        ballots=grouped(terms.ballots),
     )
-    if by.least is not None:
-        said += voice.say(LEAST, least=voice.figure(by.least, by.form))
-    if by.overshoot:
-        said += voice.say(OVERSHOOT, share=decimal(by.overshoot * 100, 2))
-    if by.start is not None:
-        said += _shared(by.start, voice)
-    return said + (voice.say(DATA, digest=digest) if digest else "")
+    if terms.least is not None:
+        text += voice.say(LEAST, least=voice.figure(terms.least, terms.form))
+    if terms.overshoot:
+        text += voice.say(OVERSHOOT, share=decimal(terms.overshoot * 100, 2))
+    if terms.start is not None:
+        text += _shared(terms.start, voice)
+    return text + (voice.say(DATA, digest=digest) if digest else "")
 
 
-def _shared(start: Start, voice: Voice) -> str:
+def _shared(start: Start, formatter: Voice) -> str:
     """Describe the per-voter budget and, under Add1, how it was raised."""
-    facts = {"share": voice.share(start.share)}
+    facts = {"share": formatter.share(start.share)}
     if start.raises is None or start.base is None or start.step is None:
-        return voice.say(SHARE, **facts)
-    facts |= {"base": voice.money(start.base), "step": voice.money(start.step)}
-    said = voice.say(RAISED, raises=grouped(start.raises), **facts)
-    return said + ("" if start.dearer is None else voice.say(DEARER, dearer=voice.money(start.dearer)))
+        return formatter.say(SHARE, **facts)
+    facts |= {"base": formatter.money(start.base), "step": formatter.money(start.step)}
+    text = formatter.say(RAISED, raises=grouped(start.raises), **facts)
+    return text + (
+        "" if start.dearer is None else formatter.say(DEARER, dearer=formatter.money(start.dearer))
+    )

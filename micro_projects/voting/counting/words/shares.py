@@ -101,27 +101,27 @@ def then(plain: Explanation, shares: Shares, voice: Voice, winners: Mapping[int,
     `winners` maps purchase numbers to the bought projects' explanations, as far as known.
     """
     facts = _facts(plain, shares, voice)
-    said = []
+    sentences = []
     if plain.outcome in LATER and shares.course in BACKGROUND and shares.supporters and shares.start.share:
-        said.append(voice.say(BACKGROUND[shares.course], **facts))
+        sentences.append(voice.say(BACKGROUND[shares.course], **facts))
     if shares.effective is not None and plain.cost:
-        said.append(voice.say(EFFECTIVE, own=votes(shares.effective)))
+        sentences.append(voice.say(EFFECTIVE, own=votes(shares.effective)))
     if shares.course == "spent" and shares.spent:
         parts = [
             voice.say(PART, name=voice.name(part.project), amount=voice.money(part.amount))
             for part in shares.spent
         ]
-        said.append(voice.say(WENT, parts=voice.row(parts)))
+        sentences.append(voice.say(WENT, parts=voice.row(parts)))
     rival = winners.get(len(shares.own))
     if shares.course == "spent" and shares.own and rival and rival.shares and rival.shares.effective:
-        theirs = votes(rival.shares.effective)
-        near = {"round": str(len(shares.own)), "own": votes(shares.own[-1]), "theirs": theirs}
-        said.append(voice.say(RIVAL, winner=voice.name(rival.project), **near))
+        rival_votes = votes(rival.shares.effective)
+        comparison = {"round": str(len(shares.own)), "own": votes(shares.own[-1]), "theirs": rival_votes}
+        sentences.append(voice.say(RIVAL, winner=voice.name(rival.project), **comparison))
     if plain.outcome == "too_dear":
-        said.append(voice.say(NOT_COMPLETED, **facts))
+        sentences.append(voice.say(NOT_COMPLETED, **facts))
     if shares.start.raises is not None:
-        said.append(voice.say(RAISED, **facts))
-    return said
+        sentences.append(voice.say(RAISED, **facts))
+    return sentences
 
 
 def votes(value: Number) -> str:
@@ -129,15 +129,15 @@ def votes(value: Number) -> str:
     return decimal(value, 2)
 
 
-def _facts(plain: Explanation, shares: Shares, voice: Voice) -> dict[str, str]:
+def _facts(explanation: Explanation, shares: Shares, formatter: Voice) -> dict[str, str]:
     """Return the formatted names, amounts and counts that fill the sentences explaining a project's Equal Shares
     result.
     """
     amounts = {
-        "cost": plain.cost,
-        "remaining": plain.remaining,
-        "shortfall": plain.shortfall,
-        "over_by": plain.over_by,
+        "cost": explanation.cost,
+        "remaining": explanation.remaining,
+        "shortfall": explanation.shortfall,
+        "over_by": explanation.over_by,
         "price": shares.price,
         "left": shares.left,
         "base": shares.start.base,
@@ -152,11 +152,11 @@ def _facts(plain: Explanation, shares: Shares, voice: Voice) -> dict[str, str]:
         "payers": (shares.full or 0) + (shares.part or 0),
     }
     return {
-        "name": plain.name,
-        "money": voice.share(shares.money),
-        "share": voice.share(shares.start.share),
-        "group": plain.group or "",
-        "excluded_by": voice.name(plain.excluded_by or ""),
-        **{place: voice.money(value) for place, value in amounts.items() if value is not None},
-        **{place: grouped(value) for place, value in counts.items() if value is not None},
+        "name": explanation.name,
+        "money": formatter.share(shares.money),
+        "share": formatter.share(shares.start.share),
+        "group": explanation.group or "",
+        "excluded_by": formatter.name(explanation.excluded_by or ""),
+        **{key: formatter.money(value) for key, value in amounts.items() if value is not None},
+        **{key: grouped(value) for key, value in counts.items() if value is not None},
     }

@@ -108,89 +108,97 @@ Winners = Mapping[int, Explanation]
 
 def told(explanations: Iterable[Explanation], voice: Voice) -> dict[str, list[str]]:
     """Return the explanatory sentences for every project of a count, by project id."""
-    known = list(explanations)
-    winners = bought_in(known)
-    return {plain.project: sentences(plain, voice, winners) for plain in known}
+    all_explanations = list(explanations)
+    winners = bought_in(all_explanations)
+    return {explanation.project: sentences(explanation, voice, winners) for explanation in all_explanations}
 
 
 def bought_in(explanations: Iterable[Explanation]) -> dict[int, Explanation]:
     """Map each Equal Shares purchase number (from 1) to the bought project's explanation."""
     return {
-        plain.shares.round: plain
-        for plain in explanations
-        if plain.shares and plain.shares.course == "bought" and plain.shares.round
+        explanation.shares.round: explanation
+        for explanation in explanations
+        if explanation.shares and explanation.shares.course == "bought" and explanation.shares.round
     }
 
 
 def sentences(plain: Explanation, voice: Voice, winners: Winners = MappingProxyType({})) -> list[str]:
     """Return one project's explanation as sentences, most important first."""
     if plain.shares is None or plain.outcome == "withdrawn":
-        said = [voice.say(OUTCOME[plain.outcome], **_facts(plain, voice))]
-        rest = _above(plain, voice)
+        opening = [voice.say(OUTCOME[plain.outcome], **_facts(plain, voice))]
+        details = _above(plain, voice)
     else:
-        said = [words_shares.first(plain, plain.shares, voice)]
-        rest = words_shares.then(plain, plain.shares, voice, winners)
-    return [*said, *_tie(plain, voice), *rest, *_otherwise(plain, voice)]
+        opening = [words_shares.first(plain, plain.shares, voice)]
+        details = words_shares.then(plain, plain.shares, voice, winners)
+    return [*opening, *_tie(plain, voice), *details, *_otherwise(plain, voice)]
 
 
-def _facts(plain: Explanation, voice: Voice) -> dict[str, str]:
+def _facts(explanation: Explanation, formatter: Voice) -> dict[str, str]:
     """Return the formatted name, rank, amounts and scores that fill the sentence on why a project was or was not
     funded.
     """
-    amounts = {"cost": plain.cost, "remaining": plain.remaining}
-    amounts |= {"shortfall": plain.shortfall, "over_by": plain.over_by}
-    scores = {"score": plain.score, "threshold": plain.threshold, "missed_by": plain.missed_by}
+    amounts = {"cost": explanation.cost, "remaining": explanation.remaining}
+    amounts |= {"shortfall": explanation.shortfall, "over_by": explanation.over_by}
+    scores = {
+        "score": explanation.score,
+        "threshold": explanation.threshold,
+        "missed_by": explanation.missed_by,
+    }
     return {
-        "name": plain.name,
-        "rank": str(plain.rank),
-        "group": plain.group or "",
-        "blocked_by": voice.name(plain.blocked_by or ""),
-        "excluded_by": voice.name(plain.excluded_by or ""),
-        **{place: voice.money(value) for place, value in amounts.items() if value is not None},
-        **{place: voice.figure(value, plain.form) for place, value in scores.items() if value is not None},
+        "name": explanation.name,
+        "rank": str(explanation.rank),
+        "group": explanation.group or "",
+        "blocked_by": formatter.name(explanation.blocked_by or ""),
+        "excluded_by": formatter.name(explanation.excluded_by or ""),
+        **{key: formatter.money(value) for key, value in amounts.items() if value is not None},
+        **{
+            key: formatter.figure(value, explanation.form)
+            for key, value in scores.items()
+            if value is not None
+        },
     }
 
 
-def _tie(plain: Explanation, voice: Voice) -> list[str]:
+def _tie(explanation: Explanation, formatter: Voice) -> list[str]:
     """Return the sentence on the project's tie and how it was broken, or an empty list if it had none."""
-    if not plain.tied_with:
+    if not explanation.tied_with:
         return []
-    words = TIE_OPEN if plain.tie_open else TIE_DECIDED if plain.tie_decided else TIED
-    if plain.shares and len(plain.tied_with) > 1:
-        words = SOME_OPEN if plain.tie_open else SOME_DECIDED
-    rule = voice.translate(TIE_RULE[plain.tie_rule])
-    return [voice.say(words, others=voice.list(plain.tied_with), tie_rule=rule)]
+    msgid = TIE_OPEN if explanation.tie_open else TIE_DECIDED if explanation.tie_decided else TIED
+    if explanation.shares and len(explanation.tied_with) > 1:
+        msgid = SOME_OPEN if explanation.tie_open else SOME_DECIDED
+    rule = formatter.translate(TIE_RULE[explanation.tie_rule])
+    return [formatter.say(msgid, others=formatter.list(explanation.tied_with), tie_rule=rule)]
 
 
-def _above(plain: Explanation, voice: Voice) -> list[str]:
+def _above(explanation: Explanation, formatter: Voice) -> list[str]:
     """Return the sentence naming the projects ranked above an unfunded one, or an empty list."""
-    if plain.funded or not plain.above:
+    if explanation.funded or not explanation.above:
         return []
-    return [voice.say(ABOVE, projects=voice.list(plain.above))]
+    return [formatter.say(ABOVE, projects=formatter.list(explanation.above))]
 
 
-def _otherwise(plain: Explanation, voice: Voice) -> list[str]:
+def _otherwise(explanation: Explanation, formatter: Voice) -> list[str]:
     """Return the counterfactual sentences: the extra votes or the cost at which the project would be funded."""
-    if plain.outcome == "withdrawn":
+    if explanation.outcome == "withdrawn":
         return []
-    more, highest = plain.more_votes, plain.highest_cost
+    extra_votes, highest_cost = explanation.more_votes, explanation.highest_cost
     facts = {
-        "budget": voice.money(plain.budget),
-        "more": "" if more is None else voice.more(more, plain.more_of),
-        "highest": "" if highest is None else voice.money(highest),
+        "budget": formatter.money(explanation.budget),
+        "more": "" if extra_votes is None else formatter.more(extra_votes, explanation.more_of),
+        "highest": "" if highest_cost is None else formatter.money(highest_cost),
     }
-    searched = [voice.say(words_shares.SEARCHED)] if plain.searched else []
-    lower = highest is not None
+    search_note = [formatter.say(words_shares.SEARCHED)] if explanation.searched else []
+    has_highest_cost = highest_cost is not None
 
-    def say(words: str) -> str:
+    def format_message(words: str) -> str:
         """Render a message with the explanation's figures, using its variant for figures found by search."""
-        return voice.say(AS_FOUND.get(words, words) if plain.searched else words, **facts)
+        return formatter.say(AS_FOUND.get(words, words) if explanation.searched else words, **facts)
 
-    if plain.funded:
-        return [say(STILL), *searched] if lower else []
-    if plain.beyond and more is None:
-        return [say(BEYOND[lower])]
-    return [say(OTHERWISE[more is not None, lower]), *searched]
+    if explanation.funded:
+        return [format_message(STILL), *search_note] if has_highest_cost else []
+    if explanation.beyond and extra_votes is None:
+        return [format_message(BEYOND[has_highest_cost])]
+    return [format_message(OTHERWISE[extra_votes is not None, has_highest_cost]), *search_note]
 
 
 def tie_sentence(tie: Tie, form: str | None, voice: Voice) -> str:

@@ -48,8 +48,8 @@ class Voice:
 
     def list(self, projects: Iterable[str]) -> str:
         """Return the projects' quoted names as a list in prose, or "no project" if there are none."""
-        named = [self.say(QUOTED, name=self.name(project)) for project in projects]
-        return self.row(named) or self.translate(NOBODY)
+        quoted_names = [self.say(QUOTED, name=self.name(project)) for project in projects]
+        return self.row(quoted_names) or self.translate(NOBODY)
 
     def row(self, said: Iterable[str]) -> str:
         """Join phrases with the language's list separator."""

@@ -58,15 +58,15 @@ def find_cover_bidders(records: Records) -> list[Lead]:
         for bid in bids if len(bids) > 1 else ():
             entries[Party("bidder", bid.firm_id, bid.firm)].append((winner, 1 / len(bids)))
     leads = []
-    for bidder, own in entries.items():
-        winners = group_by((winner for winner, _ in own), lambda bid: bid.firm_id)
-        wins = sum(winner.firm_id == bidder.id for winner, _ in own)
-        lost, fair = max(winners.values(), key=len), fmean(share for _, share in own)
-        chance = compute_binomial_tail(len(lost), len(own), fair)
+    for bidder, tenders in entries.items():
+        winners = group_by((winner for winner, _ in tenders), lambda bid: bid.firm_id)
+        wins = sum(winner.firm_id == bidder.id for winner, _ in tenders)
+        lost, fair = max(winners.values(), key=len), fmean(share for _, share in tenders)
+        chance = compute_binomial_tail(len(lost), len(tenders), fair)
         # No correction for many comparisons: `fair` already assumes that the two always meet.
-        if wins <= 0.1 * len(own) and len(lost) >= max(5, 0.75 * len(own)) and chance <= 0.02:
+        if wins <= 0.1 * len(tenders) and len(lost) >= max(5, 0.75 * len(tenders)) and chance <= 0.02:
             parties = Party("contractor", lost[0].firm_id, lost[0].firm), bidder
-            codes, figure = tuple(sorted({bid.code for bid in lost})), format_count(len(lost), len(own))
+            codes, figure = tuple(sorted({bid.code for bid in lost})), format_count(len(lost), len(tenders))
             leads.append(Lead(codes, figure, f"{fair:.0%}", convert_to_deviation(chance), parties))
     return merge_leads(leads)
 
@@ -74,38 +74,46 @@ def find_cover_bidders(records: Records) -> list[Lead]:
 def find_closed_groups(records: Records) -> list[Lead]:
     """Find bidders that keep meeting only each other, where other tenders draw changing groups."""
     contests = [bids for bids in invitations(records.bids) if len(bids) > 1]
-    groups = group_by(contests, lambda bids: tuple(sorted(Party("bidder", b.firm_id, b.firm) for b in bids)))
+    groups = group_by(
+        contests,
+        lambda bids: tuple(sorted(Party("bidder", quotation.firm_id, quotation.firm) for quotation in bids)),
+    )
     entered: Counter[int | str] = Counter(bid.firm_id for bids in contests for bid in bids)
     # A group could meet as often as its least active member quoted. Its first meeting is no repeat.
     possible = {bidders: min(entered[bidder.id] for bidder in bidders) for bidders in groups}
     repeats, chances = len(contests) - len(groups), sum(possible.values()) - len(groups)
     leads = []
-    for bidders, own in groups.items():
+    for bidders, tenders in groups.items():
         fewest = possible[bidders]
-        if len(own) < max(4, 0.75 * fewest):
+        if len(tenders) < max(4, 0.75 * fewest):
             continue
-        peer_hits, peers = repeats - len(own) + 1, chances - fewest + 1
-        chance = compute_fisher_tail(len(own) - 1, fewest - 1, peer_hits, peers)
+        peer_hits, peers = repeats - len(tenders) + 1, chances - fewest + 1
+        chance = compute_fisher_tail(len(tenders) - 1, fewest - 1, peer_hits, peers)
         if is_significant(chance, len(entered)):
-            codes = tuple(sorted({bids[0].code for bids in own}))
-            figures = format_count(len(own), fewest), format_count(peer_hits, peers)
+            codes = tuple(sorted({bids[0].code for bids in tenders}))
+            figures = format_count(len(tenders), fewest), format_count(peer_hits, peers)
             leads.append(Lead(codes, *figures, convert_to_deviation(chance), bidders))
     return leads
 
 
 def find_linked_contractors(records: Records) -> Iterator[Lead]:
     """Yield contractors with a common account, phone or address that both quoted or worked in one sub-district."""
-    works = {w.code: w for w in records.works}
+    works = {project.code: project for project in records.works}
     involved: dict[int | str, set[str]] = defaultdict(set)
     for bid in records.bids:
         involved[bid.firm_id].add(bid.code)
     for work in records.works:
         if work.provider:
             involved[work.provider.id].add(work.code)
-    for firms in list_linked(records):
-        entries = [(firm, works[code]) for firm in firms for code in involved[firm.id] if code in works]
+    for contractors in list_linked(records):
+        entries = [
+            (contractor, works[code])
+            for contractor in contractors
+            for code in involved[contractor.id]
+            if code in works
+        ]
         for local in group_by(entries, lambda entry: entry[1].subdistrict).values():
-            if len(parties := tuple(sorted({firm for firm, _ in local}))) > 1:
+            if len(parties := tuple(sorted({contractor for contractor, _ in local}))) > 1:
                 codes = Counter(work.code for _, work in local)
                 together = sum(count > 1 for count in codes.values())
                 yield Lead(tuple(sorted(codes)), str(len(codes)), str(together), parties=parties)
@@ -113,5 +121,8 @@ def find_linked_contractors(records: Records) -> Iterator[Lead]:
 
 def list_linked(records: Records) -> list[tuple[Party, ...]]:
     """Return the groups of contractors that share a bank account, phone number or address."""
-    groups = ({firm for _, firm in links} for links in group_by(records.links, lambda link: link[0]).values())
-    return sorted({tuple(sorted(firms)) for firms in groups if len(firms) > 1})
+    groups = (
+        {contractor for _, contractor in links}
+        for links in group_by(records.links, lambda link: link[0]).values()
+    )
+    return sorted({tuple(sorted(contractors)) for contractors in groups if len(contractors) > 1})

@@ -27,11 +27,13 @@ class Comparison(NamedTuple):
 def compare_district(period: Period, in_period: Container[str], now: datetime) -> Comparison:
     """Return the district's leads, from this process's cache if the district is large and they are recent."""
     stored: dict[Period, Comparison] = current_app.extensions.get("peer_comparisons", {})
-    recent = {key: one for key, one in stored.items() if one.at <= now < one.at + LIFETIME}
+    recent = {key: cached for key, cached in stored.items() if cached.at <= now < cached.at + LIFETIME}
     if period in recent:
         return recent[period]
     records = load_records()
-    found = Comparison(find_leads(records, in_period), now)
+    comparison = Comparison(find_leads(records, in_period), now)
     if len(records.works) >= FROM_PROJECTS:
-        current_app.extensions["peer_comparisons"] = recent | {period: found}  # replaced, as threads share it
-    return found
+        current_app.extensions["peer_comparisons"] = recent | {
+            period: comparison
+        }  # replaced, as threads share it
+    return comparison

@@ -35,12 +35,18 @@ BAND_CHANCE = 0.05
 
 def find_variation_patterns(records: Records) -> list[Lead]:
     """Find parties whose contracts grow unusually often or much, or repeatedly by the same percentage."""
-    shares = {w.code: w.varied / w.amount for w in _list_contracted(records)}
-    approvals = group_by((s for s in records.steps if s.person.role == "variation"), lambda s: s.code)
+    shares = {work.code: work.varied / work.amount for work in _list_contracted(records)}
+    approvals = group_by(
+        (step for step in records.steps if step.person.role == "variation"), lambda step: step.code
+    )
     varied = [
-        Case(w.code, shares[w.code], [*w.parties, *sorted({s.person for s in approvals.get(w.code, ())})])
-        for w in records.works
-        if shares.get(w.code)
+        Case(
+            work.code,
+            shares[work.code],
+            [*work.parties, *sorted({step.person for step in approvals.get(work.code, ())})],
+        )
+        for work in records.works
+        if shares.get(work.code)
     ]
     often = compare_works(records, shares, 0.02, "≥ {:.1%}")
     large = find_patterns(varied, 0.02, "≥ {:.1%}".format)
@@ -51,15 +57,15 @@ def _find_repeated_values(cases: Sequence[Case]) -> Iterator[Lead]:
     """Yield parties with many values in one narrow band. This also works in a community without peers."""
     everyone, groups = sorted(case.value for case in cases), group_by_party(cases)
     compared = Counter(party.role for party in groups)
-    for party, own in groups.items():
-        values = sorted(case.value for case in own)
+    for party, party_cases in groups.items():
+        values = sorted(case.value for case in party_cases)
         hits, low = max((_count_in_band(values, value), value) for value in values)
-        peer_hits, peers = _count_in_band(everyone, low) - hits, len(cases) - len(own)
+        peer_hits, peers = _count_in_band(everyone, low) - hits, len(cases) - len(party_cases)
         rate = max(BAND_CHANCE, peer_hits / (peers + 1))
-        chance = len(own) * compute_binomial_tail(hits - 1, len(own) - 1, rate)
-        if is_excess(hits, len(own), rate) and is_significant(chance, compared[party.role]):
-            codes = tuple(sorted(case.code for case in own if low <= case.value <= low + BAND))
-            figures = format_count(hits, len(own)), format_count(peer_hits, peers)
+        chance = len(party_cases) * compute_binomial_tail(hits - 1, len(party_cases) - 1, rate)
+        if is_excess(hits, len(party_cases), rate) and is_significant(chance, compared[party.role]):
+            codes = tuple(sorted(case.code for case in party_cases if low <= case.value <= low + BAND))
+            figures = format_count(hits, len(party_cases)), format_count(peer_hits, peers)
             yield Lead(codes, *figures, convert_to_deviation(chance), (party,), f"{low:.1%}–{low + BAND:.1%}")
 
 
@@ -71,32 +77,36 @@ def _count_in_band(ordered: Sequence[float], low: float) -> int:
 def find_amounts_under_limits(records: Records) -> list[Lead]:
     """Find parties whose amounts bunch below the point at which a stricter procedure applies."""
     shares = {
-        w.code: max((w.amount / limit for limit in w.limits if w.amount <= limit), default=0)
-        for w in records.works
-        if w.amount
+        work.code: max((work.amount / limit for limit in work.limits if work.amount <= limit), default=0)
+        for work in records.works
+        if work.amount
     }
     return compare_works(records, shares, 0.8, "≥ {:.1%}")
 
 
 def find_prices_at_budget(records: Records) -> list[Lead]:
     """Find parties whose contracts use up the approved amount."""
-    shares = {w.code: round(w.amount / w.approved, 3) for w in _list_contracted(records) if w.approved}
+    shares = {
+        work.code: round(work.amount / work.approved, 3)
+        for work in _list_contracted(records)
+        if work.approved
+    }
     return compare_works(records, shares, 0.98, "≥ {:.1%}")
 
 
 def find_leniency(records: Records) -> list[Lead]:
     """Find parties whose projects get extensions or waived penalties unusually often."""
     return compare_works(
-        records, {w.code: w.extra_days > 0 or w.waived > 0 for w in _list_contracted(records)}, 1
+        records, {work.code: work.extra_days > 0 or work.waived > 0 for work in _list_contracted(records)}, 1
     )
 
 
 def find_poor_outcomes(records: Records) -> list[Lead]:
     """Find parties whose accepted projects residents rate unusually badly."""
-    shares = {w.code: w.unsolved for w in records.works if w.unsolved is not None}
+    shares = {work.code: work.unsolved for work in records.works if work.unsolved is not None}
     return compare_works(records, shares, 0.25, "≥ {:.0%}")
 
 
 def _list_contracted(records: Records) -> list[Work]:
     """Return the projects with an agreed price."""
-    return [w for w in records.works if w.amount and not w.reimbursed]
+    return [work for work in records.works if work.amount and not work.reimbursed]

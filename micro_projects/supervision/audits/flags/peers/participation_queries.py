@@ -37,7 +37,9 @@ def add_turnout(records: Records) -> None:
     counts = (
         select(RoundVoter.round_id, RollEntry.grid_id, func.count().label("voters"))
         .add_columns(func.count(RollMark.channel).label("turnout"))
-        .add_columns(*(func.count().filter(RollMark.channel == one).label(one) for one in CHANNELS))
+        .add_columns(
+            *(func.count().filter(RollMark.channel == channel).label(channel) for channel in CHANNELS)
+        )
         .join_from(RoundVoter, RollEntry, RollEntry.id == RoundVoter.entry_id)
         .outerjoin(
             RollMark, (RollMark.round_id == RoundVoter.round_id) & (RollMark.entry_id == RoundVoter.entry_id)
@@ -58,7 +60,9 @@ def add_turnout(records: Records) -> None:
         records.channels.append(Share(code, "turnout", totals["turnout"], totals["voters"]))
         if "web" in offered:  # otherwise voters had no choice
             records.channels += [
-                Share(code, one, totals[one], totals["turnout"]) for one in offered if one != "web"
+                Share(code, channel, totals[channel], totals["turnout"])
+                for channel in offered
+                if channel != "web"
             ]
         records.grids += [
             Share(code, topic, grid[topic], grid["voters"], Party("grid", grid["grid_id"], grid["name"]))
@@ -93,7 +97,7 @@ def add_activity(records: Records) -> None:
         .outerjoin(Round, Round.id == SubjectRow.id)
         .group_by(SubjectRow.code, hours.c.act, hours.c.staff, Person.public_name, Round.channels)
     )
-    voted = {one.code: one.part for one in records.channels if one.topic == "turnout"}
+    voted = {share.code: share.part for share in records.channels if share.topic == "turnout"}
     for (code, topic), rows in group_by(
         db.session.execute(query), lambda row: (row.code, TOPICS[row.act])
     ).items():

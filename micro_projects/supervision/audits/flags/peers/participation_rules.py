@@ -31,20 +31,31 @@ USUAL_AT_NIGHT, USUAL_ASSISTED = 0.03, 0.15
 
 def find_high_shares(shares: Sequence[Share], assumed: float | None = None) -> Iterator[Lead]:
     """Yield shares far above the median of their topic or, with too few peers, above `assumed`."""
-    for topic, group in group_by((s for s in shares if s.total >= MIN_PART), lambda s: s.topic).items():
+    for topic, group in group_by(
+        (peer for peer in shares if peer.total >= MIN_PART), lambda peer: peer.topic
+    ).items():
         if len(group) > MIN_PEERS:
-            middle, spread = measure_spread([_stabilise(s.part / s.total) for s in group], MIN_SPREAD)
+            middle, spread = measure_spread(
+                [_stabilise(peer.part / peer.total) for peer in group], MIN_SPREAD
+            )
             usual = f"{sin(middle) ** 2:.0%} (n={len(group) - 1})"
         elif assumed is not None:
             middle, spread, usual = _stabilise(assumed), MIN_SPREAD, f"{assumed:.0%} (n=0)"
         else:
             continue
-        for one in group:
-            deviation = (_stabilise(one.part / one.total) - middle) / hypot(spread, 0.5 / sqrt(one.total))
-            if one.part >= MIN_PART and deviation >= OUTLIER:
-                parties = (one.party,) if one.party else ()
+        for share in group:
+            deviation = (_stabilise(share.part / share.total) - middle) / hypot(
+                spread, 0.5 / sqrt(share.total)
+            )
+            if share.part >= MIN_PART and deviation >= OUTLIER:
+                parties = (share.party,) if share.party else ()
                 yield Lead(
-                    (one.code,), format_count(one.part, one.total), usual, deviation, parties, topic=topic
+                    (share.code,),
+                    format_count(share.part, share.total),
+                    usual,
+                    deviation,
+                    parties,
+                    topic=topic,
                 )
 
 

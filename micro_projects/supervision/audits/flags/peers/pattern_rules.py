@@ -42,7 +42,11 @@ class Case(NamedTuple):
 
 def compare_works(records: Records, values: Mapping[str, float], least: float, label: str = "") -> list[Lead]:
     """Compare a value, given by project code, across all parties. `label` formats the cut-off."""
-    cases = [Case(w.code, values[w.code], w.parties, w.kind) for w in records.works if w.code in values]
+    cases = [
+        Case(work.code, values[work.code], work.parties, work.kind)
+        for work in records.works
+        if work.code in values
+    ]
     return find_patterns(cases, least, label.format)
 
 
@@ -52,7 +56,7 @@ def group_by_party(cases: Iterable[Case]) -> dict[Party, list[Case]]:
     for case in cases:
         for party in case.parties:
             groups[party].append(case)
-    return {party: own for party, own in groups.items() if len(own) >= MIN_CASES}
+    return {party: party_cases for party, party_cases in groups.items() if len(party_cases) >= MIN_CASES}
 
 
 def find_patterns(cases: Sequence[Case], least: float, describe: Callable[[float], str]) -> list[Lead]:
@@ -69,30 +73,33 @@ def find_patterns(cases: Sequence[Case], least: float, describe: Callable[[float
     groups = group_by_party(cases)
     compared = Counter(party.role for party in groups)
     leads = []
-    for party, own in groups.items():
-        everyone = sort_values(frozenset(case.kind for case in own))
-        if len(everyone) - len(own) < SAME_KIND_PEERS:
-            everyone = sort_values(None)
-        chance, cut, peer_hits = min(_try_cuts(own, everyone, least), default=(1.0, 0.0, 0))
-        chance **= min(1, MAX_WEIGHT / len(own))
+    for party, party_cases in groups.items():
+        all_values = sort_values(frozenset(case.kind for case in party_cases))
+        if len(all_values) - len(party_cases) < SAME_KIND_PEERS:
+            all_values = sort_values(None)
+        chance, cut, peer_hits = min(_try_cuts(party_cases, all_values, least), default=(1.0, 0.0, 0))
+        chance **= min(1, MAX_WEIGHT / len(party_cases))
         if is_significant(chance, compared[party.role]):
-            codes = tuple(sorted(case.code for case in own if case.value >= cut))
-            figures = format_count(len(codes), len(own)), format_count(peer_hits, len(everyone) - len(own))
+            codes = tuple(sorted(case.code for case in party_cases if case.value >= cut))
+            figures = (
+                format_count(len(codes), len(party_cases)),
+                format_count(peer_hits, len(all_values) - len(party_cases)),
+            )
             leads.append(Lead(codes, *figures, convert_to_deviation(chance), (party,), describe(cut)))
     return merge_leads(leads)
 
 
 def _try_cuts(
-    own: Sequence[Case], everyone: Sequence[float], least: float
+    party_cases: Sequence[Case], all_values: Sequence[float], least: float
 ) -> Iterator[tuple[float, float, int]]:
     """Yield (chance, cut-off, peers that reach it) for each cut-off at which the difference is large."""
-    peers = len(everyone) - len(own)
-    high = sorted(case.value for case in own if case.value >= least)
+    peers = len(all_values) - len(party_cases)
+    high = sorted(case.value for case in party_cases if case.value >= least)
     for cut in set(high):
         hits = len(high) - bisect_left(high, cut)
-        peer_hits = len(everyone) - bisect_left(everyone, cut) - hits
-        if peers >= MIN_PEERS and is_excess(hits, len(own), peer_hits / peers):
-            yield compute_fisher_tail(hits, len(own), peer_hits, peers), cut, peer_hits
+        peer_hits = len(all_values) - bisect_left(all_values, cut) - hits
+        if peers >= MIN_PEERS and is_excess(hits, len(party_cases), peer_hits / peers):
+            yield compute_fisher_tail(hits, len(party_cases), peer_hits, peers), cut, peer_hits
 
 
 def is_excess(hits: int, cases: int, usual: float) -> bool:
@@ -105,13 +112,15 @@ def merge_leads(leads: Iterable[Lead]) -> list[Lead]:
 
     Otherwise one contractor's pattern would return for each person who happened to handle its projects.
     """
-    kept: dict[tuple[tuple[str, ...], str], Lead] = {}
+    merged: dict[tuple[tuple[str, ...], str], Lead] = {}
     explained: set[str] = set()
     for lead in sorted(leads, key=lambda lead: -(lead.deviation or 0)):
         key = lead.subjects, lead.figure
-        if key in kept:
-            kept[key] = kept[key]._replace(parties=tuple(dict.fromkeys(kept[key].parties + lead.parties)))
+        if key in merged:
+            merged[key] = merged[key]._replace(
+                parties=tuple(dict.fromkeys(merged[key].parties + lead.parties))
+            )
         elif 2 * len(explained.intersection(lead.subjects)) < len(lead.subjects):
-            kept[key] = lead
+            merged[key] = lead
             explained.update(lead.subjects)
-    return list(kept.values())
+    return list(merged.values())

@@ -59,9 +59,9 @@ def find_lenient_checkers(records: Records) -> Iterator[Lead]:
     checks = (step for step in records.steps if step.passed is not None)
     for steps in group_by(checks, lambda step: step.person.role).values():
         passed, people = sum(bool(step.passed) for step in steps), group_by(steps, lambda step: step.person)
-        for person, own in people.items():
-            codes, count = tuple(sorted({step.code for step in own})), len(own)
-            if len(codes) < MIN_CASES or not all(step.passed for step in own):
+        for person, own_steps in people.items():
+            codes, count = tuple(sorted({step.code for step in own_steps})), len(own_steps)
+            if len(codes) < MIN_CASES or not all(step.passed for step in own_steps):
                 continue
             peers = passed - count, len(steps) - count
             if is_significant(chance := compute_fisher_tail(count, count, *peers), len(people)):
@@ -75,41 +75,57 @@ def find_favoured_providers(records: Records) -> list[Lead]:
     Providers work locally, so a person is compared with colleagues in the same communities. An area, or a person
     without colleagues, is compared with the share that its peers give to their own main provider.
     """
-    works = {w.code: w for w in records.works}
-    provider = {w.code: w.provider for w in records.works if w.provider}
+    works = {work.code: work for work in records.works}
+    provider = {work.code: work.provider for work in records.works if work.provider}
     totals = Counter(works[code].community for code in provider)
-    local = Counter((works[code].community, firm) for code, firm in provider.items())
+    local = Counter((works[code].community, contractor) for code, contractor in provider.items())
     groups = group_by_party(Case(code, 0, works[code].parties[1:]) for code in provider)
-    main = {party: Counter(provider[c.code] for c in own).most_common(1)[0] for party, own in groups.items()}
+    main = {
+        party: Counter(provider[party_case.code] for party_case in party_cases).most_common(1)[0]
+        for party, party_cases in groups.items()
+    }
     leads = []
     for parties in group_by(groups, lambda party: party.role).values():
-        all_hits, all_cases = sum(main[one][1] for one in parties), sum(len(groups[one]) for one in parties)
+        all_hits, all_cases = (
+            sum(main[peer][1] for peer in parties),
+            sum(len(groups[peer]) for peer in parties),
+        )
         for party in parties:
-            own, (firm, hits) = groups[party], main[party]
-            places = {works[case.code].community for case in own}
-            peer_hits = sum(local[place, firm] for place in places) - hits
-            peers = sum(totals[place] for place in places) - len(own)
+            party_cases, (contractor, hits) = groups[party], main[party]
+            places = {works[case.code].community for case in party_cases}
+            peer_hits = sum(local[place, contractor] for place in places) - hits
+            peers = sum(totals[place] for place in places) - len(party_cases)
             if peers < LOCAL_PEERS:
-                peer_hits, peers = all_hits - hits, all_cases - len(own)
-            if hits < 4 or not peers or hits / len(own) < max(0.4, 2 * peer_hits / peers):
+                peer_hits, peers = all_hits - hits, all_cases - len(party_cases)
+            if hits < 4 or not peers or hits / len(party_cases) < max(0.4, 2 * peer_hits / peers):
                 continue
-            if is_significant(chance := compute_fisher_tail(hits, len(own), peer_hits, peers), len(parties)):
-                codes = tuple(sorted(case.code for case in own if provider[case.code] == firm))
-                figures = format_count(hits, len(own)), format_count(peer_hits, peers)
-                leads.append(Lead(codes, *figures, convert_to_deviation(chance), (firm, party)))
+            if is_significant(
+                chance := compute_fisher_tail(hits, len(party_cases), peer_hits, peers), len(parties)
+            ):
+                codes = tuple(sorted(case.code for case in party_cases if provider[case.code] == contractor))
+                figures = format_count(hits, len(party_cases)), format_count(peer_hits, peers)
+                leads.append(Lead(codes, *figures, convert_to_deviation(chance), (contractor, party)))
     return merge_leads(leads)
 
 
 def find_frequent_residents(records: Records) -> Iterator[Lead]:
     """Yield residents who propose or supervise far more of a community's projects than their neighbours."""
-    entries = ((w, one) for w in records.works for one in w.people if one.role in ("author", "supervisor"))
+    entries = (
+        (work, resident)
+        for work in records.works
+        for resident in work.people
+        if resident.role in ("author", "supervisor")
+    )
     groups = group_by(entries, lambda entry: (entry[0].community, entry[1].role))
     for group in groups.values():
-        people, projects = group_by(group, lambda entry: entry[1]), len({w.code for w, _ in group})
+        people, projects = group_by(group, lambda entry: entry[1]), len({work.code for work, _ in group})
         rate = len(group) / len(people) / projects
-        for person, own in people.items():
-            if is_excess(len(own), projects, rate):
-                chance = compute_binomial_tail(len(own), projects, rate)
+        for person, own_entries in people.items():
+            if is_excess(len(own_entries), projects, rate):
+                chance = compute_binomial_tail(len(own_entries), projects, rate)
                 if is_significant(chance, len(groups)):
-                    codes, figure = tuple(sorted(w.code for w, _ in own)), format_count(len(own), projects)
+                    codes, figure = (
+                        tuple(sorted(work.code for work, _ in own_entries)),
+                        format_count(len(own_entries), projects),
+                    )
                     yield Lead(codes, figure, f"{rate:.0%}", convert_to_deviation(chance), (person,))

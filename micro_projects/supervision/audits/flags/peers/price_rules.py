@@ -60,9 +60,10 @@ def find_high_unit_prices(records: Records) -> Iterator[Lead]:
 
 def find_price_patterns(records: Records) -> list[Lead]:
     """Find parties whose unit prices are repeatedly high, though no single one need stand out."""
-    projects = group_by(_compare_rows(records.prices), lambda one: one.row.code)
+    projects = group_by(_compare_rows(records.prices), lambda comparison: comparison.row.code)
     levels = {
-        code: exp(fmean(log(one.row.price / one.usual) for one in own)) for code, own in projects.items()
+        code: exp(fmean(log(comparison.row.price / comparison.usual) for comparison in comparisons))
+        for code, comparisons in projects.items()
     }
     return compare_works(records, levels, 1.2, "≥ {:.0%}")
 
@@ -83,17 +84,19 @@ def _compare_rows(prices: Sequence[PriceRow]) -> Iterator[_Compared]:
         (row for row in prices if row.price > 0), lambda row: (_normalise_unit(row.unit), row.item)
     )
     index = NameIndex((unit, item, rows) for (unit, item), rows in items.items())
-    for (unit, item), own in items.items():
+    for (unit, item), item_rows in items.items():
         if unit in LUMP_UNITS:
             continue
-        rows = own
-        if len(own) < 20:
+        rows = item_rows
+        if len(item_rows) < 20:
             rows = [row for similar in index.find_similar(unit, item, SIMILAR) for row in similar[-60:]]
         # The row itself is among them: that hardly moves a median, and saves computing one for each row.
         if (peers := len({row.code for row in rows}) - 1) >= MIN_PEERS:
             middle, spread = measure_spread([log(row.price) for row in rows], MIN_SPREAD)
             spread *= 1 + 2 / peers  # a few peers often agree by chance
-            yield from (_Compared(row, exp(middle), peers, (log(row.price) - middle) / spread) for row in own)
+            yield from (
+                _Compared(row, exp(middle), peers, (log(row.price) - middle) / spread) for row in item_rows
+            )
 
 
 def _normalise_unit(unit: str) -> str:

@@ -59,7 +59,7 @@ def load_records() -> Records:
     """Return the records of the whole district: a community's peers lie outside it."""
     bids = list_bids()
     tenders = group_by(bids, lambda bid: bid.invitation).values()
-    contested = {own[0].code for own in tenders if len(own) > 1}
+    contested = {tender[0].code for tender in tenders if len(tender) > 1}
     works = {row.id: _build_work(row, row.code in contested) for row in db.session.execute(_select_works())}
     _add_receipts(works)
     records = Records(
@@ -116,11 +116,11 @@ def _select_works() -> Select[*tuple[Any, ...]]:
 
 def _build_work(row: Any, contested: bool) -> Work:
     """Convert a row of `_select_works`."""
-    pack, limits = Pack.thawed(row.pack_json.encode()), [row.cap.fen]
+    ruleset, limits = Pack.thawed(row.pack_json.encode()), [row.cap.fen]
     if not contested:
-        limits.append(pack.quotations_from)
+        limits.append(ruleset.quotations_from)
     if row.simplified:
-        limits.append(pack.simplified_limit)
+        limits.append(ruleset.simplified_limit)
     return Work(
         code=row.code,
         title=row.title,
@@ -155,10 +155,10 @@ def _add_receipts(works: dict[int, Work]) -> None:
         .where(PaymentRequest.state.not_in(VOID_PAYMENTS))
         .order_by(PurchaseReceipt.amount, PurchaseReceipt.id)
     )
-    for project, seller, shown, amount in db.session.execute(query):
+    for project, seller, public_name, amount in db.session.execute(query):
         if work := works.get(project):
             work.amount += amount.fen
-            work.provider = Party("shop", "".join(seller.split()), shown or "")
+            work.provider = Party("shop", "".join(seller.split()), public_name or "")
 
 
 def _select_step(
@@ -309,7 +309,7 @@ def _list_photos(works: dict[int, Work]) -> Iterator[Photo]:
             yield Photo(
                 work.code,
                 file,
-                tuple(int(one, 16) for one in (hashes or "").split()),
+                tuple(int(hex_hash, 16) for hex_hash in (hashes or "").split()),
                 series,
                 stage,
                 taken_on=taken.astimezone(ZONE).date() if taken else None,
@@ -339,4 +339,4 @@ def _list_links() -> list[tuple[bytes, Party]]:
     ).subquery()
     query = select(marks, Contractor.name).join(Contractor, Contractor.id == marks.c.contractor_id)
     rows = db.session.execute(query.where(Contractor.kind != "staff"))
-    return [(mark, Party("contractor", firm, name)) for mark, firm, name in rows]
+    return [(mark, Party("contractor", contractor_id, name)) for mark, contractor_id, name in rows]

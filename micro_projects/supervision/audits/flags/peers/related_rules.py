@@ -41,10 +41,12 @@ class _Site:
 
     def is_near(self, other: _Site) -> bool:
         """Return whether two projects are at one spot, on the map or by their descriptions."""
-        one, two = self.work, other.work
-        if one.point and two.point and metres(one.point, two.point) <= NEAR_METRES:
+        first, second = self.work, other.work
+        if first.point and second.point and metres(first.point, second.point) <= NEAR_METRES:
             return True
-        if one.community != two.community or self.numbers != other.numbers:  # building 3 is not building 5
+        if (
+            first.community != second.community or self.numbers != other.numbers
+        ):  # building 3 is not building 5
             return False
         shorter, longer = sorted((self.location, other.location), key=len)
         return (len(shorter) >= 3 and shorter <= longer) or measure_likeness(shorter, longer) >= 0.65
@@ -52,62 +54,83 @@ class _Site:
 
 def find_related_projects(records: Records) -> Iterator[Lead]:
     """Yield groups that look like one job, each part under a limit that they exceed together."""
-    owner: dict[Party | None, Party] = {firm: firms[0] for firms in list_linked(records) for firm in firms}
+    owner: dict[Party | None, Party] = {
+        contractor: contractors[0] for contractors in list_linked(records) for contractor in contractors
+    }
     groups: dict[str, dict[str, Work]] = {}
-    for one, other in _pair_sites([w for w in records.works if w.provider], SPLIT_DAYS):
-        a, b = one.work, other.work
-        if owner.get(a.provider, a.provider) == owner.get(b.provider, b.provider):
-            same_author = any(person.role == "author" for person in a.people & b.people)
-            related = one.is_near(other) or (same_author and (b.day - a.day).days <= AUTHOR_DAYS)
+    for site, other in _pair_sites([work for work in records.works if work.provider], SPLIT_DAYS):
+        earlier, later = site.work, other.work
+        if owner.get(earlier.provider, earlier.provider) == owner.get(later.provider, later.provider):
+            same_author = any(person.role == "author" for person in earlier.people & later.people)
+            related = site.is_near(other) or (same_author and (later.day - earlier.day).days <= AUTHOR_DAYS)
         else:
-            related = measure_likeness(one.title, other.title) >= 0.6 and one.is_near(other)
+            related = measure_likeness(site.title, other.title) >= 0.6 and site.is_near(other)
         if related:
-            groups.setdefault(a.code, {a.code: a})[b.code] = b
+            groups.setdefault(earlier.code, {earlier.code: earlier})[later.code] = later
     reported: set[str] = set()
     for group in sorted(groups.values(), key=len, reverse=True):
-        for limit in sorted({limit for w in group.values() for limit in w.limits}, reverse=True):
-            parts = [w for w in group.values() if limit in w.limits and w.amount <= limit]
-            total, codes = sum(w.amount for w in parts), tuple(sorted(w.code for w in parts))
+        for limit in sorted({limit for work in group.values() for limit in work.limits}, reverse=True):
+            parts = [work for work in group.values() if limit in work.limits and work.amount <= limit]
+            total, codes = sum(work.amount for work in parts), tuple(sorted(work.code for work in parts))
             if total > limit and not reported.issuperset(codes):
                 reported.update(codes)
-                providers = tuple(sorted({w.provider for w in parts if w.provider}))
-                days = f"{min(w.day for w in parts)} – {max(w.day for w in parts)}"
+                providers = tuple(sorted({work.provider for work in parts if work.provider}))
+                days = f"{min(work.day for work in parts)} – {max(work.day for work in parts)}"
                 yield Lead(codes, format_fen(total), format_fen(limit), None, providers, days)
 
 
 def find_repeated_work(records: Records) -> list[Lead]:
     """Find works and goods paid for again at the same spot. Services recur by nature."""
-    works = [w for w in (*records.works, *records.imported) if w.kind != "service" and w.amount]
+    works = [work for work in (*records.works, *records.imported) if work.kind != "service" and work.amount]
     leads = set()
-    for one, other in _pair_sites(works, REPEAT_DAYS):
-        a, b = one.work, other.work
-        if (b.day - a.day).days <= SPLIT_DAYS or a.kind != b.kind or one.numbers != other.numbers:
+    for site, other in _pair_sites(works, REPEAT_DAYS):
+        earlier, later = site.work, other.work
+        if (
+            (later.day - earlier.day).days <= SPLIT_DAYS
+            or earlier.kind != later.kind
+            or site.numbers != other.numbers
+        ):
             continue
         # Titles often repeat the location, which says nothing about the work.
-        place = one.location | other.location
-        likeness = measure_likeness(one.title - place, other.title - place)
-        if likeness >= (0.3 if a.provider == b.provider else 0.5) and one.is_near(other):
-            figures = format_fen(b.amount), format_fen(a.amount)
-            leads.add(Lead((b.code, a.code), *figures, None, (b.community,), f"{a.day} – {b.day}"))
+        place = site.location | other.location
+        likeness = measure_likeness(site.title - place, other.title - place)
+        if likeness >= (0.3 if earlier.provider == later.provider else 0.5) and site.is_near(other):
+            figures = format_fen(later.amount), format_fen(earlier.amount)
+            leads.add(
+                Lead(
+                    (later.code, earlier.code),
+                    *figures,
+                    None,
+                    (later.community,),
+                    f"{earlier.day} – {later.day}",
+                )
+            )
     return sorted(leads, key=lambda lead: lead.subjects)
 
 
 def _pair_sites(works: Sequence[Work], days: int) -> Iterator[tuple[_Site, _Site]]:
     """Yield (earlier, later) projects within `days`, in one community or map cell. A pair may come repeatedly."""
-    uses, totals = Counter((w.community, w.location) for w in works), Counter(w.community for w in works)
+    uses, totals = (
+        Counter((work.community, work.location) for work in works),
+        Counter(work.community for work in works),
+    )
     blocks: dict[Hashable, list[_Site]] = defaultdict(list)
-    for w in sorted(works, key=lambda w: (w.day, w.code)):
+    for work in sorted(works, key=lambda work: (work.day, work.code)):
         # An address that most of a community's projects give identifies no spot.
-        vague = uses[w.community, w.location] > max(6, totals[w.community] / 2) or _EVERYWHERE.search(
-            w.location
+        vague = uses[work.community, work.location] > max(
+            6, totals[work.community] / 2
+        ) or _EVERYWHERE.search(work.location)
+        location = frozenset(() if vague else bigrams(work.location))
+        site = _Site(
+            work, frozenset(bigrams(work.title)), location, frozenset(_NUMBER.findall(work.location))
         )
-        location = frozenset(() if vague else bigrams(w.location))
-        site = _Site(w, frozenset(bigrams(w.title)), location, frozenset(_NUMBER.findall(w.location)))
-        blocks[w.community].append(site)
-        if w.point:
+        blocks[work.community].append(site)
+        if work.point:
             for east, north in product((0, CELL // 2), repeat=2):  # overlapping, so no edge separates a pair
-                blocks[east, north, (w.point.lon + east) // CELL, (w.point.lat + north) // CELL].append(site)
+                blocks[east, north, (work.point.lon + east) // CELL, (work.point.lat + north) // CELL].append(
+                    site
+                )
     for sites in blocks.values():
-        for start, one in enumerate(sites, 1):
+        for start, first in enumerate(sites, 1):
             later = sites[start : start + NEIGHBOURS]
-            yield from ((one, other) for other in later if (other.work.day - one.work.day).days <= days)
+            yield from ((first, other) for other in later if (other.work.day - first.work.day).days <= days)

@@ -126,10 +126,10 @@ class Records:
         """Return a copy with only these projects and their steps, quotations and prices."""
         return replace(
             self,
-            works=[one for one in self.works if one.code in codes],
-            steps=[one for one in self.steps if one.code in codes],
-            bids=[one for one in self.bids if one.code in codes],
-            prices=[one for one in self.prices if one.code in codes],
+            works=[row for row in self.works if row.code in codes],
+            steps=[row for row in self.steps if row.code in codes],
+            bids=[row for row in self.bids if row.code in codes],
+            prices=[row for row in self.prices if row.code in codes],
         )
 
 
